@@ -5,7 +5,8 @@ SEED ?= 1
 RESULTS ?= dist/robustness/$(or $(RELEASE),$(shell git describe --always --dirty))
 SIDE_BY_SIDE ?= 3
 # With this, the end-to-end tests play three episodes. The commit's code chooses them, so a change of the manual keeps them.
-SOME_EPISODES = ROBUSTNESS_RESULTS=dist/robustness/sample ROBUSTNESS_AGAIN=1 \
+# The local kube-proxy is quick, so CI does not wait 15 s for late clients at each deletion of a pod.
+SOME_EPISODES = ROUTING_DELAY=3s ROBUSTNESS_RESULTS=dist/robustness/sample ROBUSTNESS_AGAIN=1 \
 	ROBUSTNESS_SAMPLE='$(shell git rev-parse HEAD:controllers HEAD:internal HEAD:server 2>/dev/null || echo "no commit")'
 
 ##@ Long runs that need root
@@ -14,6 +15,14 @@ test-robustness: ## Every event in every condition on the local Kubernetes; need
 	hack/install-packages mkfs.ext4 mkfs.xfs
 	ROBUSTNESS_RESULTS='$(RESULTS)' ROBUSTNESS_ONLY='$(ONLY)' ROBUSTNESS_SEED=$(SEED) ROBUSTNESS_AGAIN=$(AGAIN) \
 		ROBUSTNESS_SIDE_BY_SIDE=$(SIDE_BY_SIDE) UPGRADE_FROM=$(RELEASE) E2E_TIMEOUT=0 hack/e2e -test.run '^TestRobustness$$'
+
+# With CLUSTER_TIMERS=real, these are played instead.
+WITH_REAL_TIMERS = none,kill-thrice,slow-attach+power-loss,slow-attach+drain
+
+.PHONY: test-platforms
+test-platforms: ## The clouds' upgrades, spot notices and slow Services, and then Kubernetes' default timers; needs root. ONLY= as above
+	$(MAKE) test-robustness ONLY='$(or $(ONLY),clouds)'
+	$(if $(ONLY),,CLUSTER_TIMERS=real $(MAKE) test-robustness ONLY=$(WITH_REAL_TIMERS) RESULTS='$(RESULTS)-real-timers')
 
 ##@ Generators and tools
 .PHONY: robustness-page

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"os"
 	"syscall"
 	"testing"
 	"time"
@@ -13,7 +12,7 @@ import (
 
 // newBackOffEpisode returns a cluster of a kind with clients that are recorded, and the function that ends and judges the record.
 func newBackOffEpisode(t *testing.T, kind string) (*episode, func() *robustness.Record) {
-	if os.Getenv("CLUSTER_TIMERS") != "real" {
+	if !hasRealTimers() {
 		t.Skip("needs the kubelet's default back-off: run make test-back-off")
 	}
 	plan, err := robustness.Plan(1, "none+kill+"+kind)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/redis/go-redis/v9"
 
@@ -121,4 +122,9 @@ func (c *cluster) fill(mib int) {
 			c.t.Fatalf("write MiB %d: %v", n+1, err)
 		}
 	}
+}
+
+// evict asks the eviction API once.
+func evict(pod *corev1.Pod) error {
+	return kube.SubResource("eviction").Create(context.Background(), pod, &policyv1.Eviction{})
 }

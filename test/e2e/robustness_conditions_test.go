@@ -33,6 +33,11 @@ var conditions = map[string]func(*episode){
 	"slots-move":         (*episode).slowMove,
 	"starved-operator":   (*episode).starveOperator,
 	"beside-leader":      func(*episode) {}, // the round has chosen the node
+	"slow-services":      (*episode).slowServices,
+	"replica-cordoned":   (*episode).cordonReplica,
+	"replica-node-dead":  (*episode).killReplicaNode,
+	"replica-pending":    (*episode).leaveReplicaPending,
+	"slow-attach":        (*episode).slowAttach,
 }
 
 // letItLast waits for a time on either side of the product's timeouts: the lease, a loss bound of 5 s, and the 10 s after which
@@ -60,7 +65,7 @@ func (e *episode) inNetworkOf(pod string) (run func(commands ...string)) {
 
 // subnetOf is that of an instance's node, so that a fault also holds for the instance's next pod.
 func (e *episode) subnetOf(instance string) string {
-	return "10.244." + strings.TrimPrefix(e.volumeOf(instance).node, "w") + ".0/24"
+	return "10.244." + strings.TrimPrefix(e.pod(instance).Spec.NodeName, "w") + ".0/24"
 }
 
 // shape gives each kind of a pod's outgoing packets a link of its own, with so many kbit/s.

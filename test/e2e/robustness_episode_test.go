@@ -27,7 +27,7 @@ const (
 	// watchedOutage is how long an outage is watched before its faults are healed. It exceeds the judge's limits.
 	watchedOutage = 20 * time.Second
 	// watchedMove is how long a planned move may take. Paced writers need up to a minute for the longest lag.
-	watchedMove = 100 * time.Second
+	watchedMove = 2 * time.Minute
 )
 
 // episode is one cluster on its way through a condition and an event.
@@ -45,18 +45,20 @@ type episode struct {
 	primary  string   // when the condition begins
 	replicas []string // in an order that the dice have drawn
 	delay    time.Duration
+	podDelay time.Duration // what each new pod's start takes longer
 	impaired bool
 	cures    []func() // of the faults, in the order in which those began
 
 	// The event sets these.
 	lasts      time.Duration // when to heal even if writes flow or stand still; 0: when the watch is over
 	moveEnded  func() bool   // nil unless the event is a planned move
+	handsOn    time.Duration // for how long a deleted primary without a volume may block writes
 	primaryOff bool          // the primary is known not to run, so the test may vouch for that
 }
 
 func newEpisode(t *testing.T, name string, planned robustness.Episode, r *round) *episode {
 	e := &episode{cluster: &cluster{t: t, name: name, namespace: "e2e-" + name}, Episode: planned, round: r, dice: planned.Dice()}
-	nodes, shards := append([]string{r.node}, otherWorkers(r.node)...)[:e.Kind.Instances], 1
+	nodes, shards := r.nodes()[:e.Kind.Instances], 1
 	if e.Kind.Sharded {
 		shards = 2
 	}
@@ -64,7 +66,10 @@ func newEpisode(t *testing.T, name string, planned robustness.Episode, r *round)
 	if e.autoscales() {
 		capacity = declaredSize
 	}
-	e.volumes = newRealVolumes(t, e.namespace, capacity, e.dice, slices.Repeat(nodes, shards))
+	e.volumes = &realVolumes{}
+	if !e.Kind.Ephemeral {
+		e.volumes = newRealVolumes(t, e.namespace, capacity, e.dice, slices.Repeat(nodes, shards))
+	}
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: e.namespace}}
 	succeed(t, kube.Create(t.Context(), ns))
 	t.Cleanup(func() { removeNamespace(t, ns) })
@@ -93,11 +98,14 @@ func newEpisode(t *testing.T, name string, planned robustness.Episode, r *round)
 	return e
 }
 
-func (e *episode) autoscales() bool { return e.Condition == "growing" }
+func (e *episode) autoscales() bool { return slices.Contains(e.Conditions(), "growing") }
 
 func (e *episode) specify(spec *v1alpha1.LockstepClusterSpec) {
 	specifyKind(spec, e.Kind)
-	spec.Storage.ClassName, spec.Storage.Size = new(e.volumes.class), *quantity(volumeSize)
+	spec.Storage.Ephemeral = e.Kind.Ephemeral
+	if !e.Kind.Ephemeral {
+		spec.Storage.ClassName, spec.Storage.Size = new(e.volumes.class), *quantity(volumeSize)
+	}
 	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: *quantity("128Mi")}
 	if e.autoscales() {
 		spec.Autoscaling = &v1alpha1.AutoscalingSpec{MaxMemoryLimit: *quantity("256Mi")}
@@ -128,14 +136,18 @@ func (e *episode) play(results robustness.Results) *robustness.Record {
 	eventually(e.t, settle, "steady writes", func() (bool, string) { return e.recorder.WritesFlow(time.Second), "" })
 
 	e.round.meet("ready", nil)
-	conditions[e.Condition](e)
+	for _, condition := range e.Conditions() {
+		conditions[condition](e)
+	}
 	e.round.meet("in its condition", nil)
 	e.round.meet("at the moment", func() { sleepUntilMoment(e.round.moment) })
 	events[e.Event](e)
 	e.watch()
 	e.round.meet("watched", nil)
 	e.heal()
-	e.awaitEvicted()
+	for _, instance := range append([]string{e.primary}, e.replicas...) {
+		e.awaitEvicted(instance)
+	}
 	recovered := e.awaitRecovery()
 	stopClients()
 
@@ -171,7 +183,7 @@ func sleepUntilMoment(moment time.Duration) {
 // begin records a fault that lasts until the episode is healed, by cure if that is not nil.
 func (e *episode) begin(f robustness.Fault, cure func()) {
 	end := e.recorder.Begin(f)
-	e.delay += f.Delay
+	e.delay, e.podDelay = e.delay+f.Delay+f.RoutingDelay, e.podDelay+f.StartDelay
 	e.impaired = e.impaired || (!f.Planned && len(f.Impairs) > 0)
 	e.cures = append(e.cures, func() {
 		if cure != nil {
@@ -204,7 +216,7 @@ func (e *episode) heal() {
 
 // watch returns when the event has had its effect: writes flow again, or have stood still for longer than any rule allows.
 func (e *episode) watch() {
-	struck, longest := time.Now(), watchedMove+e.delay
+	struck, longest := time.Now(), watchedMove+e.delay+time.Duration(e.Kind.Instances)*e.podDelay
 	if e.impaired {
 		longest = 2*watchedOutage + e.delay // a move may rightly wait for the impaired instance
 	}
@@ -217,7 +229,7 @@ func (e *episode) watch() {
 		if settled && e.lasts == 0 {
 			return
 		}
-		if e.recorder.Outage() > watchedOutage+e.Kind.Lease+e.delay {
+		if e.recorder.Outage() > watchedOutage+e.Kind.Lease+e.delay+e.handsOn {
 			if e.dice.IntN(2) == 0 {
 				e.followAdvice()
 			}
@@ -255,9 +267,9 @@ func within(limit time.Duration, holds func() bool) bool {
 }
 
 // awaitEvicted records that Kubernetes has evicted the pod of a node that was away for long. That fault outlasts the node's.
-func (e *episode) awaitEvicted() {
+func (e *episode) awaitEvicted(instance string) {
 	pod := &corev1.Pod{}
-	if kube.Get(e.t.Context(), client.ObjectKey{Namespace: e.namespace, Name: e.primary}, pod) != nil {
+	if kube.Get(e.t.Context(), client.ObjectKey{Namespace: e.namespace, Name: instance}, pod) != nil {
 		return
 	}
 	evicted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
@@ -267,10 +279,10 @@ func (e *episode) awaitEvicted() {
 		return
 	}
 	end := e.recorder.Begin(robustness.Fault{
-		Name: "Kubernetes has evicted " + e.primary, Impairs: []string{e.primary}, Effect: robustness.Killed,
+		Name: "Kubernetes has evicted " + instance, Impairs: []string{instance}, Effect: robustness.Killed,
 	})
 	defer end()
-	within(settle, func() bool {
+	within(settle+e.podDelay, func() bool {
 		next := &corev1.Pod{}
 		err := kube.Get(e.t.Context(), client.ObjectKeyFromObject(pod), next)
 		return err == nil && next.UID != pod.UID && next.Status.Phase == corev1.PodRunning
@@ -286,9 +298,9 @@ func (e *episode) awaitRecovery() bool {
 		return whole && moved && e.recorder.WritesFlow(steadyFor) && !e.recorder.MayHang()
 	}
 	e.primaryOff = false
-	if !within(settle/3, well) {
+	if !within(settle/3+e.podDelay, well) {
 		e.followAdvice()
-		if !within(settle, well) {
+		if !within(settle+time.Duration(e.Kind.Instances)*e.podDelay, well) {
 			return false
 		}
 	}

@@ -26,7 +26,7 @@ var events = map[string]func(*episode){
 	"kill-thrice":    (*episode).killThrice,
 	"freeze":         (*episode).freeze,
 	"node-cut":       (*episode).cutNode,
-	"power-loss":     (*episode).cutPower,
+	"power-loss":     func(e *episode) { e.cutPower(e.nodeFault(" loses power", robustness.PoweredOff), e.round.node) },
 	"volume-lost":    (*episode).losePrimaryVolume,
 	"disk-fails":     (*episode).failDisk,
 	"all-disks-fail": (*episode).failAllDisks,
@@ -36,6 +36,11 @@ var events = map[string]func(*episode){
 	"update":         (*episode).rollingUpdate,
 	"scale-down":     (*episode).scaleDown,
 	"leader-killed":  (*episode).killLeader,
+
+	"spot":                 (*episode).spotNotice,
+	"upgrade-in-turn":      func(e *episode) { e.upgradePool(false) },
+	"upgrade-all-cordoned": func(e *episode) { e.upgradePool(true) },
+	"node-shutdown":        (*episode).shutNodeDown,
 }
 
 func TestEachTroubleOfThePlanCanBeCarriedOut(t *testing.T) {
@@ -91,15 +96,20 @@ func (e *episode) killThrice() {
 		})
 		time.Sleep(time.Duration(e.dice.Int64N(int64(steadyFor))))
 	}
-	victim := []string{e.victim()}
-	lift := e.webhook.set(podBinding, admission{refuses: victim[0]})
-	e.begin(robustness.Fault{Name: victim[0] + " is killed, and finds no node", Impairs: victim, Effect: robustness.NoNode}, func() {
+	victim := e.victim()
+	e.denyNode(victim, victim+" is killed, and finds no node")
+	e.destroyPod(victim)
+	e.primaryOff = true
+}
+
+// denyNode begins a fault in which the next pod of an instance finds no node.
+func (e *episode) denyNode(instance, name string) {
+	lift := e.webhook.set(podBinding, admission{refuses: instance})
+	e.begin(robustness.Fault{Name: name, Impairs: []string{instance}, Effect: robustness.NoNode}, func() {
 		lift()
 		// The scheduler backs off for up to 10 s, so the fault lasts until it has tried again.
-		within(watchedOutage, func() bool { return e.hasNode(victim[0]) })
+		within(watchedOutage, func() bool { return e.hasNode(instance) })
 	})
-	e.destroyPod(victim[0])
-	e.primaryOff = true
 }
 
 func (e *episode) hasNode(instance string) bool {
@@ -154,23 +164,33 @@ func (e *episode) cutNode() {
 
 // cutPower takes the network first, so that nobody hears of the disks' errors, and the disks before the processes, whose end
 // would write the page cache out.
-func (e *episode) cutPower() {
-	onNode := slices.DeleteFunc(slices.Clone(e.volumes.all), func(v *realVolume) bool { return v.node != e.round.node })
-	e.begin(e.nodeFault(" loses power", robustness.PoweredOff), func() {
-		for _, volume := range onNode {
+func (e *episode) cutPower(f robustness.Fault, nodes ...string) {
+	onNodes := slices.DeleteFunc(slices.Clone(e.volumes.all), func(v *realVolume) bool { return !slices.Contains(nodes, v.node) })
+	e.begin(f, func() {
+		for _, volume := range onNodes {
 			volume.Work()
 		}
 		e.round.meet("power is back", func() {
-			setCable(e.t, e.round.node, true)
-			tool(e.t, "node", "poweron", e.round.node)
+			for _, node := range nodes {
+				setCable(e.t, node, true)
+				tool(e.t, "node", "poweron", node)
+			}
 		})
 	})
-	e.round.meet("cut", func() { setCable(e.t, e.round.node, false) })
-	for _, volume := range onNode {
+	e.round.meet("cut", func() {
+		for _, node := range nodes {
+			setCable(e.t, node, false)
+		}
+	})
+	for _, volume := range onNodes {
 		volume.LosePower()
 	}
-	e.round.meet("off", func() { tool(e.t, "node", "poweroff", e.round.node) })
-	e.primaryOff = e.victim() == e.primary
+	e.round.meet("off", func() {
+		for _, node := range nodes {
+			tool(e.t, "node", "poweroff", node)
+		}
+	})
+	e.primaryOff = slices.Contains(f.Impairs, e.victim())
 }
 
 // loseVolume deletes an instance's claim and pod. The instance gets an empty volume on the same node.
@@ -239,7 +259,8 @@ func (e *episode) askForSwitchover() {
 	e.moveEnded = func() bool {
 		lc := e.get()
 		_, pending := lc.Annotations[v1alpha1.AnnotationSwitchover]
-		return lc.Status.Primary == target || (!pending && e.impaired) // the operator may refuse a target that is not well
+		mayRefuse := e.impaired || slices.Contains(e.Conditions(), "replica-cordoned")
+		return lc.Status.Primary == target || (!pending && mayRefuse)
 	}
 }
 
@@ -260,6 +281,9 @@ func (e *episode) deletePrimaryPod() {
 	victim := e.victim()
 	e.plan("the pod of "+victim+" is deleted", []string{victim}, robustness.Evicted, nil)
 	e.moveEnded = e.replaced(victim)
+	if e.Kind.Ephemeral {
+		e.handsOn = time.Duration(*e.pod(victim).Spec.TerminationGracePeriodSeconds) * time.Second
+	}
 	deletePod(e.cluster, e.pod(victim))
 }
 
@@ -277,14 +301,18 @@ func (e *episode) drain() {
 		e.round.meet("uncordoned", func() { succeed(e.t, kubectl("uncordon", node)) })
 	})
 	e.moveEnded = drained.Load
-	drain := func(selector string) error {
-		return exec.CommandContext(ctx, "kubectl", "drain", node, "--delete-emptydir-data", "--force", "--pod-selector", selector).Run()
-	}
 	go func() {
 		defer close(ended)
-		drained.Store(drain(v1alpha1.LabelCluster+"="+e.name) == nil)
+		drained.Store(drainPods(ctx, node, v1alpha1.LabelCluster+"="+e.name) == nil)
 	}()
-	e.round.meet("operator evicted", func() { succeed(e.t, drain("app.kubernetes.io/component=operator")) })
+	e.round.meet("operator evicted", func() { succeed(e.t, drainPods(ctx, node, operatorSelector)) })
+}
+
+const operatorSelector = "app.kubernetes.io/component=operator"
+
+// drainPods cordons a node, evicts some of its pods at once, and retries every 5 s until they are gone.
+func drainPods(ctx context.Context, node, selector string) error {
+	return exec.CommandContext(ctx, "kubectl", "drain", node, "--delete-emptydir-data", "--force", "--pod-selector", selector).Run()
 }
 
 // changeSpec changes the cluster, or the template of its set.

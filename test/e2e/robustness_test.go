@@ -94,6 +94,7 @@ func recordOf(t *testing.T, results robustness.Results, e robustness.Episode) *r
 // round is what the episodes share that run side by side.
 type round struct {
 	node       string        // has every primary
+	second     string        // has a replica of every cluster, and never the leading operator
 	besideLead bool          // that node has the leading operator too
 	moment     time.Duration // how far into a second of the clock the event strikes
 	size       int
@@ -140,9 +141,12 @@ func newRound(t *testing.T, episodes ...robustness.Episode) *round {
 	dice := episodes[0].Dice()
 	r := &round{size: len(episodes), meetings: map[string]*meeting{}, moment: time.Duration(dice.Int64N(int64(time.Second)))}
 	r.changed = sync.NewCond(&r.mu)
-	r.node, r.besideLead = operatorLeader(t).Spec.NodeName, episodes[0].Condition == "beside-leader"
-	if !r.besideLead {
-		r.node = otherWorkers(r.node)[dice.IntN(len(workers)-1)]
+	leaderNode := operatorLeader(t).Spec.NodeName
+	others, drawn := otherWorkers(leaderNode), dice.IntN(len(workers)-1)
+	r.node, r.second = others[drawn], others[1-drawn]
+	r.besideLead = slices.Contains(episodes[0].Conditions(), "beside-leader")
+	if r.besideLead {
+		r.node = leaderNode
 	}
 	return r
 }
@@ -150,7 +154,7 @@ func newRound(t *testing.T, episodes ...robustness.Episode) *round {
 // playIndependent begins each episode as soon as another one has ended, because their lengths differ by minutes.
 func playIndependent(t *testing.T, results robustness.Results, episodes []robustness.Episode, sideBySide int) {
 	waitNodesSettled(t)
-	waitStandby(t)
+	spreadOperators(t)
 	free := make(chan int, sideBySide)
 	for place := range sideBySide {
 		free <- place
@@ -169,7 +173,7 @@ func playIndependent(t *testing.T, results robustness.Results, episodes []robust
 
 func playRound(t *testing.T, results robustness.Results, episodes []robustness.Episode) {
 	waitNodesSettled(t)
-	waitStandby(t)
+	spreadOperators(t)
 	r := newRound(t, episodes...)
 	var running sync.WaitGroup
 	for place, planned := range episodes {
@@ -213,6 +217,25 @@ func waitNodesSettled(t *testing.T) {
 		}
 		return true, ""
 	})
+}
+
+// spreadOperators waits for a standby, and moves it if drains have left it on the leader's node.
+func spreadOperators(t *testing.T) {
+	t.Helper()
+	waitStandby(t)
+	leader := operatorLeader(t)
+	for _, pod := range operatorPods(t) {
+		if pod.Name != leader.Name && pod.Spec.NodeName == leader.Spec.NodeName {
+			succeed(t, kube.Delete(t.Context(), &pod))
+		}
+	}
+	waitStandby(t)
+}
+
+// nodes are the workers, in the order in which a cluster's instances get them.
+func (r *round) nodes() []string {
+	third := slices.DeleteFunc(otherWorkers(r.node), func(node string) bool { return node == r.second })
+	return []string{r.node, r.second, third[0]}
 }
 
 var workers = []string{"w1", "w2", "w3"}

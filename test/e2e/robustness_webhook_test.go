@@ -22,8 +22,8 @@ type webhook struct {
 	namespace string
 	server    *httptest.Server
 
-	mu    sync.Mutex // guards rules
-	rules map[string]admission
+	mu    sync.Mutex            // guards rules
+	rules map[*admission]string // to their subresources
 }
 
 // admission is what becomes of the requests for one subresource.
@@ -40,7 +40,7 @@ const (
 )
 
 func newWebhook(t *testing.T, namespace string) *webhook {
-	w := &webhook{t: t, namespace: namespace, rules: map[string]admission{}}
+	w := &webhook{t: t, namespace: namespace, rules: map[*admission]string{}}
 	w.server = httptest.NewTLSServer(w)
 	t.Cleanup(func() {
 		succeed(t, kubectl("delete", "--ignore-not-found", "validatingwebhookconfiguration", namespace))
@@ -53,7 +53,7 @@ func newWebhook(t *testing.T, namespace string) *webhook {
 // not know of the webhook, which would slow every write of the status a little.
 func (w *webhook) set(subresource string, a admission) (lift func()) {
 	w.mu.Lock()
-	w.rules[subresource] = a
+	w.rules[&a] = subresource
 	w.mu.Unlock()
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: w.server.Certificate().Raw})
 	succeed(w.t, apply(fmt.Sprintf("{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, "+
@@ -65,8 +65,24 @@ func (w *webhook) set(subresource string, a admission) (lift func()) {
 	return func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		delete(w.rules, subresource)
+		delete(w.rules, &a)
 	}
+}
+
+// ruleFor merges the rules that concern a request.
+func (w *webhook) ruleFor(request *admissionv1.AdmissionRequest) (merged admission) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for rule, subresource := range w.rules {
+		if subresource != request.Resource.Resource+"/"+request.SubResource {
+			continue
+		}
+		merged.delay += rule.delay
+		if rule.refuses == request.Name {
+			merged.refuses = rule.refuses
+		}
+	}
+	return merged
 }
 
 func (w *webhook) ServeHTTP(out http.ResponseWriter, in *http.Request) {
@@ -76,9 +92,7 @@ func (w *webhook) ServeHTTP(out http.ResponseWriter, in *http.Request) {
 		return
 	}
 	request := review.Request
-	w.mu.Lock()
-	rule := w.rules[request.Resource.Resource+"/"+request.SubResource]
-	w.mu.Unlock()
+	rule := w.ruleFor(request)
 	if request.DryRun == nil || !*request.DryRun {
 		time.Sleep(rule.delay)
 	}

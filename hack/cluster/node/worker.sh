@@ -69,8 +69,10 @@ run_network_policies() {
 # fill_in FILE NAME makes /run/FILE for this node, or the node of that name,
 # from the FILE beside this one.
 fill_in() {
+	local proxy_sync
+	proxy_sync=$(cat "$FOLDER/proxy-sync" 2>/dev/null || echo "$PROXY_SYNC")
 	sed -e "s|@CERTIFICATES@|$CERTIFICATES|; s|@NODE@|$2|; s|@STATE@|$STATE|" \
-		-e "s|@DNS@|$DNS_SERVICE_ADDRESS|; s|@ADDRESS@|$(node_address "$NODE")|; s|@PODS@|$POD_SUBNET|; s|@PROXY_SYNC@|$PROXY_SYNC|" \
+		-e "s|@DNS@|$DNS_SERVICE_ADDRESS|; s|@ADDRESS@|$(node_address "$NODE")|; s|@PODS@|$POD_SUBNET|; s|@PROXY_SYNC@|$proxy_sync|" \
 		-e "s|@HEALTH@|$(with_port "$ANY_ADDRESS" 10256)|" \
 		"$HERE/node/$1" >"/run/$1"
 	[[ $TIMERS == short ]] || sed -i '/^# Short timers\./,$d' "/run/$1"

@@ -104,7 +104,7 @@ func (s State) afterCatchingUp(counts func(Instance) bool) State {
 	// An evicted primary hands over to the first replica that seems fit, and may learn too late of that replica's disk (G9).
 	misled := slices.ContainsFunc(s.Instances[1:], func(i Instance) bool { return i.Process == Runs && i.Disk != Works })
 	for n, i := range s.Instances {
-		inTime := !s.Evicted || i.ready() || (s.delay(i) < shutdownWait && !misled)
+		inTime := !s.Evicted || i.ready() || (s.delay(i) < max(shutdownWait, s.HandOn) && !misled)
 		if n > 0 && counts(i) && i.reaches(*old) && inTime {
 			s.Instances[n] = Instance{Name: i.Name, CutFrom: i.CutFrom, Has: old.Has, Synced: old.Has}
 		}
@@ -144,7 +144,7 @@ func (s State) mayLoseTooMuch(successor Instance) bool {
 func (s State) owesAnother(successor Instance) bool {
 	old, inQuorum := s.Instances[0], s.MinSync > 0 && s.MaxLoss == 0
 	lacksWrites := successor.kept() < old.Has
-	plannedLoss := s.Evicted && !inQuorum && lacksWrites                             // G9
+	plannedLoss := s.Evicted && !inQuorum && lacksWrites && s.HandOn == 0            // G9
 	unboundedLoss := s.Leads && old.Process == Runs && s.MinSync == 0 && lacksWrites // G17
 	lastCopy := successor.kept() == NoData && slices.ContainsFunc(s.Instances, func(i Instance) bool {
 		return i.Has != NoData || i.Process == Silent || i.Process == Exited // G10
@@ -163,7 +163,7 @@ func (s State) waits(successor Instance) (total time.Duration) {
 		total += s.MaxLoss + quorumLeases*s.Lease + refusalWait + failoverMargin
 	}
 	if s.Evicted && (successor.kept() < old.Has || isBlocked) {
-		total += 2 * shutdownWait
+		total += max(2*shutdownWait, s.HandOn)
 	}
 	if s.MinSync > 0 && s.MaxLoss == 0 {
 		return total // G14 does not apply in mode Quorum

@@ -20,6 +20,9 @@ type State struct {
 	Leads bool
 	// Moves says that somebody has asked for another primary, and Evicted that the last primary's pod was deleted for that.
 	Moves, Evicted bool
+	// HandOn is the pods' grace period if the data ends with them, and 0 with volumes. An evicted primary then blocks writes for
+	// up to that long, and what it has not handed on is lost.
+	HandOn time.Duration
 	// PodStart is how long Kubernetes takes to replace a pod and to start its server, and the server to load its data.
 	PodStart time.Duration
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -113,7 +114,11 @@ type writer struct {
 
 // session writes on one connection, until a write fails.
 func (w *writer) session(ctx context.Context) {
+	dialed := w.recorder.Now()
 	conn, err := w.dial(ctx)
+	if w.client == AtService && errors.Is(err, syscall.ECONNREFUSED) {
+		w.recorder.add(ended(Request{Client: w.client, Sent: dialed}, err))
+	}
 	if err != nil {
 		return
 	}

@@ -42,10 +42,10 @@ func seconds(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds())
 func Judge(r *Record) (violations []Violation) {
 	for _, check := range []func() *Violation{
 		r.twoPrimaries,
-		r.tooMuchLoss, r.needlessLoss, r.unreportedLoss, r.anomaly,
+		r.tooMuchLoss, r.needlessLoss, r.unreportedLoss, r.anomaly, r.unheededNotice,
 		r.longOutage, r.unfinishedMove,
 		r.waitWithoutCommand, r.commandWithoutEffect,
-		r.hangingRequest, r.lateRequest, r.lockLostForNothing, r.readerError,
+		r.hangingRequest, r.lateRequest, r.lockLostForNothing, r.readerError, r.writerTurnedAway,
 		r.healthyInOutage, r.flapping, r.needlessFailover,
 	} {
 		if v := check(); v != nil {
@@ -92,6 +92,9 @@ func (r *Record) tooMuchLoss() *Violation {
 	first := lost[0]
 	primary := r.statusAt(first.Sent).Primary
 	crashed := r.anyFault(first.Sent-kind.Lease-askWithin, r.End, func(f Fault) bool {
+		if kind.Ephemeral && f.Effect == Evicted && !r.hasRefuge(f, span{f.From, f.From + gracePeriod}) {
+			return true // G9 keeps only the writes that reach a replica within the grace period
+		}
 		// G17 replaces a primary whose replicas are cut off, within the bound.
 		return !f.Planned && (primary == "" || slices.Contains(f.Impairs, primary) || (f.Peer == primary && kind.MaxLoss > 0))
 	})
@@ -182,4 +185,28 @@ func (r *Record) anomaly() *Violation {
 		return nil
 	}
 	return broken(NoMoreLoss, r.End, "the history is not strictly serializable: %s", r.Anomalies[0])
+}
+
+// noticeNeeded is how long a replica must have been ready on a sound node before an announced loss.
+const noticeNeeded = 10 * time.Second
+
+// unheededNotice finds a primary that has stayed on a node whose end was announced, although it could have moved.
+func (r *Record) unheededNotice() *Violation {
+	for _, f := range r.Faults {
+		primary := r.primaryAt(f.From)
+		if f.Notice > 0 && f.strikes(primary) && r.hasRefuge(f, span{f.From - f.Notice, f.From - r.allowing(noticeNeeded)}) {
+			return broken(NoMoreLoss, f.From, "the primary %s was still on its node %s after the notice", primary, seconds(f.Notice))
+		}
+	}
+	return nil
+}
+
+// hasRefuge reports whether an instance that a fault spares was usable during a span, and could have caught up by its end.
+func (r *Record) hasRefuge(f Fault, w span) bool {
+	return w.from <= w.until && slices.ContainsFunc(r.Instances, func(name string) bool {
+		return !f.strikes(name) && !r.anyFault(w.from, w.until, func(other Fault) bool {
+			isTooSlow := slices.Contains(other.Lags, name) && slowCatchUp*(w.from-other.From) > w.until-w.from
+			return isTooSlow || (other.isCrash() && slices.Contains(other.Impairs, name))
+		})
+	})
 }

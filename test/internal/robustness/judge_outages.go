@@ -2,6 +2,8 @@ package robustness
 
 import (
 	"slices"
+	"strings"
+	"syscall"
 	"time"
 
 	"github.com/lockstep-db/lockstep/test/internal/oracle"
@@ -27,12 +29,22 @@ const (
 	judgeStep = 250 * time.Millisecond
 )
 
-// allowing adds to a time of the manual what the faults and the machine's load may add to it.
+// allowing adds to a time of the manual what the faults and the machine's load may add to it. Slow Services add nothing to a
+// planned move, unless that has left the cluster without a primary.
 func (r *Record) allowing(limit time.Duration) time.Duration {
 	for _, f := range r.Faults {
 		limit += f.Delay
+		if r.mayLackPrimary(0, r.End) {
+			limit += f.RoutingDelay
+		}
 	}
 	return limit + r.Load.LongestStall
+}
+
+// mayLackPrimary reports whether an instance has crashed during a span, or a primary was deleted that could not hand over in time.
+func (r *Record) mayLackPrimary(from, until time.Duration) bool {
+	isDeleted := r.anyFault(from, until, func(f Fault) bool { return f.Effect == Evicted })
+	return r.anyFault(from, until, func(f Fault) bool { return f.isCrash() || (isDeleted && len(f.Lags) > 0) })
 }
 
 // windows calls found for each window of a length in which no write was acknowledged, until found has a violation.
@@ -173,6 +185,17 @@ func (r *Record) readerError() *Violation {
 		}
 		if !r.anyFault(q.Sent-blameLasts, q.Ended, func(f Fault) bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }) {
 			return broken(NoHanging, q.Ended, "a reader got an error, although no instance was impaired: %s", q.Error)
+		}
+	}
+	return nil
+}
+
+// writerTurnedAway finds a writer that a planned move has sent to a server which refused its write or its connection.
+func (r *Record) writerTurnedAway() *Violation {
+	for _, q := range r.Requests {
+		turnedAway := strings.HasPrefix(q.Error, "READONLY") || strings.HasSuffix(q.Error, syscall.ECONNREFUSED.Error())
+		if q.Client == AtService && turnedAway && !r.mayLackPrimary(q.Sent-r.allowing(blameLasts), q.Ended) {
+			return broken(NoHanging, q.Ended, "a writer was turned away, although no instance was impaired: %s", q.Error)
 		}
 	}
 	return nil

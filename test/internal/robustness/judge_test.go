@@ -18,7 +18,8 @@ const (
 // story is a minute in which both writers succeed every 100 ms, except during an outage.
 func story(kind string, outage time.Duration, faults ...Fault) *Record {
 	r := &Record{Instances: []string{"a", "b", "c"}, Faults: faults, Recovered: true, End: 60 * s}
-	r.Episode = Episode{"none", "kill", Kinds[slices.IndexFunc(Kinds, func(k Kind) bool { return k.Name == kind })], 1}
+	r.Episode = Episode{Condition: "none", Event: "kill", Seed: 1}
+	r.Episode.Kind = Kinds[slices.IndexFunc(Kinds, func(k Kind) bool { return k.Name == kind })]
 	r.Statuses = []Status{{Phase: "Healthy", Primary: "a", Available: true}}
 	if outage > 0 {
 		r.Statuses = append(r.Statuses, Status{At: struck + s/2, Phase: "FailingOver", Electing: true},
@@ -73,6 +74,10 @@ func TestTheJudge(t *testing.T) {
 	hung := Fault{Until: 50 * s, Impairs: []string{"b", "c"}, Effect: DiskHangs}
 	allShutDown := Fault{From: struck, Until: 59 * s, Impairs: []string{"a", "b", "c"}, Effect: ShutDown}
 	full := Fault{From: struck, Until: 50 * s, FillsMemory: true}
+	deleted := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}, Effect: Evicted}
+	slowServices := Fault{Until: 50 * s, RoutingDelay: 10 * s}
+	announced := Fault{From: 30 * s, Until: 30 * s, Notice: 20 * s, Impairs: []string{"a", "c"}, Effect: PoweredOff}
+	refusedWriter := Request{Client: AtService, Sent: 12 * s, Ended: 12 * s, Outcome: Refused, Error: "READONLY You can't write"}
 	advises := func(r *Record) { r.Statuses[1].Message = "to go on: " + command }
 	consents := func(at time.Duration) func(*Record) {
 		return func(r *Record) {
@@ -112,6 +117,11 @@ func TestTheJudge(t *testing.T) {
 		{"a loss within that bound", story("async", s, killed).losing(s).changed(func(r *Record) {
 			r.Statuses[2].MostBytesLost = 2000
 		}), ""},
+		{"a loss with a deleted pod", story("ephemeral", s, deleted, lagging).losing(s), NoMoreLoss},
+		{"whose replicas are out of reach", story("ephemeral", 20*s, deleted, allCutOff).losing(s), ""},
+		{"a primary that stays after a notice", story("async", 0, announced), NoMoreLoss},
+		{"because the last replica lags too far", story("async", 0, announced, lagging), ""},
+		{"one that leaves in time", story("async", s/2, switchover, announced), ""},
 		{"a stale read", story("quorum", s, killed).changed(func(r *Record) { r.Anomalies = []string{"stale"} }), NoMoreLoss},
 
 		{"a long outage beside two healthy replicas", story("async", 5*s, gone).changed(advises), WritesReturn},
@@ -123,6 +133,8 @@ func TestTheJudge(t *testing.T) {
 		}), WritesReturn},
 		{"volumes that only need a new mount", story("async", 48*s, allShutDown).changed(advises), WritesReturn},
 		{"a slow switchover", story("async", 2*s, switchover), WritesReturn},
+		{"which slow Services do not excuse", story("async", 2*s, switchover, slowServices), WritesReturn},
+		{"as they do a slow failover", story("async", 11*s, killed, slowServices), ""},
 		{"a quick one", story("async", s/2, switchover), ""},
 		{"no recovery", story("async", s, killed).changed(func(r *Record) { r.Recovered = false }), WritesReturn},
 		{"a move that lag keeps from ending", story("async", 0, endless, lagging), WritesReturn},
@@ -140,6 +152,8 @@ func TestTheJudge(t *testing.T) {
 		{"a lock that a failover has lost", story("async", s, killed).with(lockLost), ""},
 		{"a reader's error in a drain", story("async", s, drained).with(refusedReader), NoHanging},
 		{"and after a kill", story("async", s, killed).with(refusedReader), ""},
+		{"READONLY in a drain", story("async", s, drained, lagging).with(refusedWriter), NoHanging},
+		{"and in a failover", story("async", s, killed).with(refusedWriter), ""},
 
 		{"Healthy without writes", story("async", 8*s, gone, hung).changed(func(r *Record) {
 			r.Statuses[1].Phase = "Healthy"

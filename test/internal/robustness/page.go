@@ -46,9 +46,10 @@ func Page(commit string, records []*Record) string {
 	}
 	slices.Sort(loads)
 	fmt.Fprintf(&page, pageIntroduction, commit, len(records), len(pairs), len(Conditions)*len(Events), loads[len(loads)/2], replayed)
-	const crashes = 8 // of Events; one table of all would be too wide to read
+	const crashes, clouds = 8, 14 // of Events; one table of all would be too wide to read
 	writeGrid(&page, "Failures of the primary", Events[:crashes], records)
-	writeGrid(&page, "Planned moves, and the operator's failure", Events[crashes:], records)
+	writeGrid(&page, "Planned moves, and the operator's failure", Events[crashes:clouds], records)
+	writeGrid(&page, "What clouds do to nodes", Events[clouds:], records)
 	writeFailures(&page, records)
 	writeLegend(&page)
 	return page.String()
@@ -60,14 +61,21 @@ func writeGrid(page *strings.Builder, title string, events []Trouble, records []
 		fmt.Fprintf(page, " `%s` |", event.Name)
 	}
 	fmt.Fprintf(page, "\n|%s\n", strings.Repeat("---|", 1+len(events)))
-	for _, condition := range Conditions {
-		fmt.Fprintf(page, "| `%s` |", condition.Name)
-		for _, event := range events {
-			fmt.Fprintf(page, " %s |", cell(slices.DeleteFunc(slices.Clone(records), func(r *Record) bool {
-				return r.Episode.Condition != condition.Name || r.Episode.Event != event.Name
-			})))
+	for _, beside := range []string{"", "slow-links"} {
+		for _, condition := range Conditions {
+			row := slices.DeleteFunc(slices.Clone(records), func(r *Record) bool {
+				inGrid := slices.ContainsFunc(events, func(event Trouble) bool { return event.Name == r.Episode.Event })
+				return !inGrid || r.Episode.Condition != condition.Name || r.Episode.Beside != beside
+			})
+			if len(row) == 0 {
+				continue
+			}
+			fmt.Fprintf(page, "| `%s` |", strings.Join(row[0].Episode.Conditions(), "+"))
+			for _, event := range events {
+				fmt.Fprintf(page, " %s |", cell(slices.DeleteFunc(slices.Clone(row), func(r *Record) bool { return r.Episode.Event != event.Name })))
+			}
+			page.WriteString("\n")
 		}
-		page.WriteString("\n")
 	}
 }
 
@@ -156,6 +164,9 @@ func writeLegend(page *strings.Builder) {
 			durability = "`Quorum`"
 		} else if k.MaxLoss > 0 {
 			durability = fmt.Sprintf("`maxLoss: %v`", k.MaxLoss)
+		}
+		if k.Ephemeral {
+			durability += ", without volumes"
 		}
 		fmt.Fprintf(page, "| %s | `%s` | %d | %s | %v |\n", letter(k), k.Name, k.Instances, durability, k.Lease)
 	}

@@ -15,6 +15,10 @@ type Trouble struct {
 	Text string // in the manual
 	// Shared says that the trouble concerns a node or the operator, and so every cluster that is there at the time.
 	Shared bool
+	// Cloud says that the trouble imitates a cloud. make test-platforms plays its episodes.
+	Cloud bool
+	// NeedsVolumes says that a cluster with ephemeral storage cannot have the trouble.
+	NeedsVolumes bool
 }
 
 // Conditions are the states in which an event finds a cluster.
@@ -23,15 +27,20 @@ var Conditions = []Trouble{
 	{Name: "slow-links", Text: "links to all replicas are slow"},
 	{Name: "replica-cut", Text: "one replica is cut off"},
 	{Name: "replicas-cut", Text: "all replicas are cut off"},
-	{Name: "replica-disk-hangs", Text: "a replica's disk hangs"},
-	{Name: "primary-disk-hangs", Text: "the primary's disk hangs"},
-	{Name: "slow-disks", Text: "all disks are slow"},
+	{Name: "replica-disk-hangs", Text: "a replica's disk hangs", NeedsVolumes: true},
+	{Name: "primary-disk-hangs", Text: "the primary's disk hangs", NeedsVolumes: true},
+	{Name: "slow-disks", Text: "all disks are slow", NeedsVolumes: true},
 	{Name: "slow-api", Text: "the API server is slow"},
-	{Name: "growing", Text: "the primary is full, and growing"},
-	{Name: "resync", Text: "a replica is in a full resync"},
+	{Name: "growing", Text: "the primary is full, and growing", NeedsVolumes: true},
+	{Name: "resync", Text: "a replica is in a full resync", NeedsVolumes: true},
 	{Name: "slots-move", Text: "slots are moving"},
 	{Name: "starved-operator", Text: "the operator is short of CPU", Shared: true},
 	{Name: "beside-leader", Text: "the leading operator is on the primary's node", Shared: true},
+	{Name: "slow-services", Text: "kube-proxy waits 10 s, and another Service changes every second", Shared: true, Cloud: true},
+	{Name: "replica-cordoned", Text: "a replica's node is cordoned, and nothing drains it", Shared: true, Cloud: true},
+	{Name: "replica-node-dead", Text: "a replica's node has just died, and still counts as ready", Shared: true, Cloud: true},
+	{Name: "replica-pending", Text: "a replica's pod has no node", Cloud: true},
+	{Name: "slow-attach", Text: "a new pod waits a minute for its volume", Cloud: true, NeedsVolumes: true},
 }
 
 // Events strike the primary, unless their text says otherwise.
@@ -41,15 +50,19 @@ var Events = []Trouble{
 	{Name: "freeze", Text: "it is frozen"},
 	{Name: "node-cut", Text: "its node is cut off", Shared: true},
 	{Name: "power-loss", Text: "its node loses power", Shared: true},
-	{Name: "volume-lost", Text: "its volume is lost"},
-	{Name: "disk-fails", Text: "its disk fails for ten seconds"},
-	{Name: "all-disks-fail", Text: "all file systems shut down, and their devices work again"},
+	{Name: "volume-lost", Text: "its volume is lost", NeedsVolumes: true},
+	{Name: "disk-fails", Text: "its disk fails for ten seconds", NeedsVolumes: true},
+	{Name: "all-disks-fail", Text: "all file systems shut down, and their devices work again", NeedsVolumes: true},
 	{Name: "switchover", Text: "a switchover"},
 	{Name: "pod-deleted", Text: "its pod is deleted"},
 	{Name: "drain", Text: "its node is drained", Shared: true},
 	{Name: "update", Text: "a rolling update"},
 	{Name: "scale-down", Text: "a scale-down"},
 	{Name: "leader-killed", Text: "the leading operator is killed", Shared: true},
+	{Name: "spot", Text: "its node and a replica's get a spot notice, and lose power at the deadline", Shared: true, Cloud: true},
+	{Name: "upgrade-in-turn", Text: "all nodes are drained in turn, and then the primary's node freezes", Shared: true, Cloud: true},
+	{Name: "upgrade-all-cordoned", Text: "the same, but all nodes are cordoned first", Shared: true, Cloud: true},
+	{Name: "node-shutdown", Text: "its node shuts down in order, and gives its pods 15 s", Shared: true, Cloud: true},
 }
 
 // Kind is a kind of cluster, with what it promises.
@@ -60,6 +73,7 @@ type Kind struct {
 	MaxLoss   time.Duration // 0: none
 	Lease     time.Duration
 	Sharded   bool // the judged cluster is the first shard of a set
+	Ephemeral bool
 }
 
 const defaultLease = 1200 * time.Millisecond
@@ -73,6 +87,7 @@ var Kinds = []Kind{
 	{Name: "async-pair", Instances: 2, Lease: defaultLease},
 	{Name: "max-loss-pair", Instances: 2, Lease: 5 * time.Second, MaxLoss: 5 * time.Second},
 	{Name: "shards", Instances: 3, Lease: defaultLease, Quorum: true, Sharded: true},
+	{Name: "ephemeral", Instances: 3, Lease: defaultLease, Ephemeral: true},
 }
 
 // NeedsReplicas reports whether the primary stops accepting writes without replicas.
@@ -83,10 +98,30 @@ type Episode struct {
 	Condition, Event string
 	Kind             Kind
 	Seed             uint64
+	// Beside is another condition that begins first; empty for none.
+	Beside string `json:",omitempty"`
 }
 
+// Conditions returns the episode's one or two conditions, in the order in which they begin.
+func (e Episode) Conditions() []string { return strings.Fields(e.Beside + " " + e.Condition) }
+
 // Name selects the episode in Plan.
-func (e Episode) Name() string { return e.Condition + "+" + e.Event + "+" + e.Kind.Name }
+func (e Episode) Name() string {
+	return strings.Join(append(e.Conditions(), e.Event, e.Kind.Name), "+")
+}
+
+func (e Episode) troubles() (all []Trouble) {
+	for _, t := range slices.Concat(Conditions, Events) {
+		if t.Name == e.Beside || t.Name == e.Condition || t.Name == e.Event {
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+func (e Episode) imitatesCloud() bool {
+	return slices.ContainsFunc(e.troubles(), func(t Trouble) bool { return t.Cloud })
+}
 
 // Dice draw the victim, the durations and the moment of the event.
 func (e Episode) Dice() *rand.Rand { return rand.New(rand.NewPCG(e.Seed, hash(e.Name()))) }
@@ -102,28 +137,38 @@ func (e Episode) Command() string {
 	return fmt.Sprintf("make test-robustness AGAIN=1 SEED=%d ONLY=%s", e.Seed, e.Name())
 }
 
-// misfit says why a kind of cluster cannot play a pair; empty when it can. Each pair has a kind that can.
-func misfit(condition, event string, k Kind) string {
+// fits reports whether an episode's kind of cluster can play it. Each episode has a kind that can.
+func (e Episode) fits() bool {
+	k := e.Kind
 	switch {
-	case condition == "slots-move" && !k.Sharded:
-		return "only a set has slots"
-	case event == "scale-down" && k.Instances == 2 && k.NeedsReplicas():
-		return "its durability needs two instances"
+	case slices.Contains(e.Conditions(), "slots-move") && !k.Sharded:
+		return false
+	case e.Event == "scale-down" && k.Instances == 2 && k.NeedsReplicas():
+		return false
 	}
-	return ""
+	return !k.Ephemeral || !slices.ContainsFunc(e.troubles(), func(t Trouble) bool { return t.NeedsVolumes })
 }
+
+// Clouds is the item of Plan's list that chooses the episodes of make test-platforms.
+const Clouds = "clouds"
 
 // Plan returns the episodes of a run. The seed decides which kind of cluster plays which pair, such that each kind meets each
 // condition and each event.
 //
-// only is a list with commas, and empty for all pairs. Each item is a condition, an event, or CONDITION+EVENT, and may end in
-// +KIND to choose the cluster.
+// only is a list with commas, and empty for all pairs that imitate no cloud. Each item is Clouds, a condition, an event, or
+// CONDITION+EVENT. It may begin with a second condition, and may end in +KIND to choose the cluster.
 func Plan(seed uint64, only string) ([]Episode, error) {
 	var plan []Episode
 	for item := range strings.SplitSeq(only, ",") {
-		episodes, err := choose(seed, strings.FieldsFunc(item, func(r rune) bool { return r == '+' || r == ' ' }))
-		if err != nil {
-			return nil, err
+		episodes := choose(seed, strings.FieldsFunc(item, func(r rune) bool { return r == '+' || r == ' ' })...)
+		switch item {
+		case "":
+			episodes = slices.DeleteFunc(episodes, Episode.imitatesCloud)
+		case Clouds:
+			episodes = cloudEpisodes(seed)
+		}
+		if len(episodes) == 0 {
+			return nil, fmt.Errorf("ONLY=%s matches no episode: docs/reference/robustness.md lists the conditions, events and clusters", item)
 		}
 		for _, e := range episodes {
 			if !slices.Contains(plan, e) {
@@ -134,31 +179,49 @@ func Plan(seed uint64, only string) ([]Episode, error) {
 	return plan, nil
 }
 
+// cloudEpisodes are the pairs that imitate a cloud, each cloud's condition beside slow links in each drain, and the upgrades of a
+// node pool in each durability.
+func cloudEpisodes(seed uint64) []Episode {
+	episodes := slices.DeleteFunc(choose(seed), func(e Episode) bool { return !e.imitatesCloud() })
+	for _, condition := range Conditions {
+		for _, event := range Events {
+			if condition.Cloud && (event.Cloud || event.Name == "drain") {
+				episodes = append(episodes, choose(seed, "slow-links", condition.Name, event.Name)...)
+			}
+		}
+	}
+	for _, event := range []string{"upgrade-in-turn", "upgrade-all-cordoned"} {
+		for _, kind := range []string{"async", "max-loss", "quorum", "ephemeral"} {
+			episodes = append(episodes, choose(seed, "none", event, kind)...)
+		}
+	}
+	return episodes
+}
+
 // choose returns the episodes that have all of the names.
-func choose(seed uint64, names []string) (episodes []Episode, err error) {
+func choose(seed uint64, names ...string) (episodes []Episode) {
 	chosenKind := slices.IndexFunc(Kinds, func(k Kind) bool { return slices.Contains(names, k.Name) })
+	named := slices.DeleteFunc(slices.Clone(Conditions), func(c Trouble) bool { return !slices.Contains(names, c.Name) })
 	for e, event := range Events {
 		for c, condition := range Conditions {
-			turn := c + e + int(seed%uint64(len(Kinds)))
-			for misfit(condition.Name, event.Name, Kinds[turn%len(Kinds)]) != "" {
-				turn++
+			episode, turn := Episode{Condition: condition.Name, Event: event.Name, Seed: seed}, c+e+int(seed%uint64(len(Kinds)))
+			if len(named) > 1 {
+				episode.Beside, turn = named[0].Name, turn+1
+			}
+			for episode.Kind = Kinds[turn%len(Kinds)]; !episode.fits(); turn++ {
+				episode.Kind = Kinds[(turn+1)%len(Kinds)]
 			}
 			if chosenKind >= 0 {
-				turn = chosenKind
+				episode.Kind = Kinds[chosenKind]
 			}
-			episode := Episode{condition.Name, event.Name, Kinds[turn%len(Kinds)], seed}
-			has := []string{condition.Name, event.Name, episode.Kind.Name}
+			has := append(episode.Conditions(), event.Name, episode.Kind.Name)
 			lacksName := slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(has, name) })
-			if !lacksName && misfit(condition.Name, event.Name, episode.Kind) == "" {
+			if !lacksName && episode.fits() {
 				episodes = append(episodes, episode)
 			}
 		}
 	}
-	if len(episodes) == 0 {
-		return nil, fmt.Errorf("ONLY=%s matches no episode: docs/reference/robustness.md lists the conditions, events and clusters",
-			strings.Join(names, "+"))
-	}
-	return episodes, nil
+	return episodes
 }
 
 // Sample returns so many episodes of a plan, which a text chooses. All of them can be played at once.
@@ -173,15 +236,12 @@ func Sample(plan []Episode, text string, count int) []Episode {
 // come in rounds of at most sideBySide: an event that concerns a node or the operator strikes a whole round, and a
 // condition that does so holds for a whole round.
 func Arrange(plan []Episode, sideBySide int) (independent []Episode, rounds [][]Episode) {
-	sharedOf := func(e Episode) [2]string {
-		return [2]string{nameIfShared(Conditions, e.Condition), nameIfShared(Events, e.Event)}
-	}
 	for _, e := range plan {
-		if sharedOf(e) == [2]string{} {
+		if e.shared() == "" {
 			independent = append(independent, e)
 			continue
 		}
-		i := slices.IndexFunc(rounds, func(round []Episode) bool { return len(round) < sideBySide && sharedOf(round[0]) == sharedOf(e) })
+		i := slices.IndexFunc(rounds, func(round []Episode) bool { return len(round) < sideBySide && round[0].shared() == e.shared() })
 		if i < 0 {
 			i, rounds = len(rounds), append(rounds, nil)
 		}
@@ -190,9 +250,12 @@ func Arrange(plan []Episode, sideBySide int) (independent []Episode, rounds [][]
 	return independent, rounds
 }
 
-func nameIfShared(all []Trouble, name string) string {
-	if slices.ContainsFunc(all, func(t Trouble) bool { return t.Name == name && t.Shared }) {
-		return name
+// shared names the troubles of an episode that concern every cluster.
+func (e Episode) shared() (names string) {
+	for _, t := range e.troubles() {
+		if t.Shared {
+			names += t.Name + " "
+		}
 	}
-	return ""
+	return names
 }

@@ -7,16 +7,20 @@ import (
 
 func TestAPlanHasEachPairAndSpreadsTheClusters(t *testing.T) {
 	for seed := range uint64(len(Kinds)) {
-		plan, err := Plan(seed, "")
-		if err != nil || len(plan) != len(Conditions)*len(Events) {
-			t.Fatalf("seed %d: %d episodes, error %v", seed, len(plan), err)
+		plan, err := Plan(seed, ","+Clouds)
+		pairs := map[[2]string]bool{}
+		for _, e := range plan {
+			pairs[[2]string{e.Condition, e.Event}] = true
+		}
+		if err != nil || len(pairs) != len(Conditions)*len(Events) {
+			t.Fatalf("seed %d: %d pairs, error %v", seed, len(pairs), err)
 		}
 		for _, kind := range Kinds {
 			for _, trouble := range slices.Concat(Conditions, Events) {
 				meets := slices.ContainsFunc(plan, func(e Episode) bool {
 					return e.Kind == kind && (e.Condition == trouble.Name || e.Event == trouble.Name)
 				})
-				if !meets && misfit(trouble.Name, trouble.Name, kind) == "" {
+				if !meets && (Episode{Condition: trouble.Name, Event: trouble.Name, Kind: kind}).fits() {
 					t.Errorf("seed %d: %s never meets %s", seed, kind.Name, trouble.Name)
 				}
 			}
@@ -26,8 +30,9 @@ func TestAPlanHasEachPairAndSpreadsTheClusters(t *testing.T) {
 
 func TestOnlyChoosesEpisodes(t *testing.T) {
 	for only, want := range map[string]int{
-		"drain": 13, "drain,slow-links": 26, "slow-links+drain": 1, "slow-links+drain+quorum": 1, "drain+async": 12,
-		"drian": 0, "drain+kill": 0, "slots-move+kill+async": 0,
+		"drain": 18, "drain,slow-links": 35, "slow-links+drain": 1, "slow-links+drain+quorum": 1, "drain+async": 17, "": 13 * 14,
+		"slow-links+replica-cordoned+drain": 1, "slow-links+replica-cordoned": 18,
+		"drian": 0, "drain+kill": 0, "slots-move+kill+async": 0, "slow-attach+drain+ephemeral": 0, "none+slow-links+slow-api": 0,
 	} {
 		if plan, err := Plan(1, only); len(plan) != want || (err == nil) != (want > 0) {
 			t.Errorf("ONLY=%s: %d episodes, want %d; error: %v", only, len(plan), want, err)
@@ -63,5 +68,19 @@ func TestATextChoosesASample(t *testing.T) {
 	}
 	if !slices.Equal(sample, Sample(plan, "one commit", 3)) || slices.Equal(sample, Sample(plan, "another commit", 3)) {
 		t.Error("want the same episodes for the same text, and others for another")
+	}
+}
+
+func TestTheCloudsAreAPlanOfTheirOwn(t *testing.T) {
+	clouds, _ := Plan(1, Clouds)
+	triples := 0
+	for _, e := range clouds {
+		if again, _ := Plan(1, e.Name()); !slices.Equal(again, []Episode{e}) || !e.imitatesCloud() {
+			t.Errorf("%s chooses %v", e.Name(), again)
+		}
+		triples += len(e.Conditions()) - 1
+	}
+	if triples != 25 {
+		t.Errorf("%d episodes have two conditions, want 25", triples)
 	}
 }

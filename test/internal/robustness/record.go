@@ -48,6 +48,11 @@ type Fault struct {
 	FillsMemory bool `json:",omitempty"`
 	// Delay is what the manual lets the fault add to each of its times.
 	Delay time.Duration `json:",omitempty"`
+	// RoutingDelay is how late a change of a Service may reach the clients, and StartDelay how late a new pod's server starts.
+	RoutingDelay time.Duration `json:",omitempty"`
+	StartDelay   time.Duration `json:",omitempty"`
+	// Notice is how long before From the cluster could know that the fault would come.
+	Notice time.Duration `json:",omitempty"`
 }
 
 // Effect is a state of an instance.
@@ -71,6 +76,8 @@ const (
 func (f Fault) strikes(name string) bool {
 	return slices.Contains(f.Impairs, name) || slices.Contains(f.Lags, name)
 }
+
+func (f Fault) isCrash() bool { return !f.Planned && len(f.Impairs) > 0 }
 
 func (f Fault) overlaps(from, until time.Duration) bool { return f.From <= until && f.Until >= from }
 

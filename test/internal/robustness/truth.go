@@ -12,6 +12,8 @@ import (
 const (
 	// podStart is how long the local Kubernetes may take from the end of a fault to a server that has loaded its data.
 	podStart = 10 * time.Second
+	// gracePeriod is that of the instances' pods.
+	gracePeriod = 60 * time.Second
 	// slowCatchUp is how long a replica behind a slow link takes to catch up, for each second for which it has fallen behind.
 	slowCatchUp = 2
 	// longestResync is what a full resync takes on the slow link of the test.
@@ -28,13 +30,19 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 	if kind.NeedsReplicas() {
 		state.MinSync = len(r.Instances) / 2
 	}
+	if kind.Ephemeral {
+		state.HandOn = gracePeriod
+	}
+	for _, f := range r.Faults {
+		state.PodStart += f.StartDelay
+	}
 	names := slices.Insert(slices.DeleteFunc(slices.Clone(r.Instances), func(name string) bool { return name == primary }), 0, primary)
 	for _, name := range names {
 		state.Instances = append(state.Instances, oracle.Instance{Name: name, Has: lastWrite, Synced: lastWrite - 2*time.Second})
 	}
 	for _, f := range r.Faults {
 		inForce := f.overlaps(w.from, w.until)
-		justEnded := !inForce && f.lingers() && f.overlaps(w.from-podStart, w.from)
+		justEnded := !inForce && f.lingers() && f.overlaps(w.from-state.PodStart, w.from)
 		state.Moves = state.Moves || (f.Planned && inForce)
 		for n, name := range names {
 			if f.strikes(name) && (inForce || justEnded) {
@@ -59,6 +67,9 @@ func (f Fault) apply(state *oracle.State, n int, w span, inForce bool) {
 			i.Forgot = max(i.Forgot, f.From)
 		}
 	}
+	if exits && state.HandOn > 0 && !f.Planned {
+		i.Has, i.Synced = oracle.NoData, oracle.NoData // ephemeral storage has no AOF
+	}
 	switch {
 	case f.Effect == VolumeLost:
 		i.Has, i.Synced = oracle.NoData, oracle.NoData
@@ -66,7 +77,7 @@ func (f Fault) apply(state *oracle.State, n int, w span, inForce bool) {
 	case f.Effect == SlowLink && !isPrimary:
 		i.CatchUp = max(slowCatchUp*(w.from-f.From), longestResync)
 	case !inForce:
-		i.CatchUp = max(i.CatchUp, podStart)
+		i.CatchUp = max(i.CatchUp, state.PodStart)
 	case f.Effect == NoNode || f.Effect == Drained:
 		i.Process = max(i.Process, oracle.Exited)
 	case f.Effect == Silent || f.Effect == PoweredOff:
