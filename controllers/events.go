@@ -33,6 +33,7 @@ func (p *pass) announceElection() {
 func planned(reason v1alpha1.FailoverReason) bool {
 	return slices.Contains([]v1alpha1.FailoverReason{
 		v1alpha1.FailoverSwitchover, v1alpha1.FailoverRollingUpdate, v1alpha1.FailoverScaleDown, v1alpha1.FailoverCutover, v1alpha1.FailoverInstanceFenced,
+		v1alpha1.FailoverNodeDrain, v1alpha1.FailoverNodeShared,
 	}, reason)
 }
 

@@ -107,7 +107,7 @@ func (h host) Observe() (decide.Observation, error) {
 		return obs, err
 	}
 	h.objects, h.Pods = objects, objects.pods
-	obs.Self.Ending = h.schedule.Draining()
+	obs.Self.Ending, obs.RoutingDelay = h.schedule.Draining(), h.RoutingDelay
 	obs.Certificates, obs.Users, obs.Unrouted = h.memory.certificates.Shown(), h.memory.users.Users(), h.memory.routes.Unrouted()
 	return obs, nil
 }
@@ -132,6 +132,8 @@ func (h host) HasNoNode(name, uid string) (bool, error) {
 func (h host) Origin() (*instance.Origin, error) { return h.origin(h.ctx) }
 
 func (h host) RouteWriters(name string) { h.routes().Lead(h.ctx, name) }
+
+func (h host) RouteReadersFrom(name string) { h.routes().LeadReadersFrom(h.ctx, name) }
 
 func (h host) AwaitRoute() (time.Time, error) {
 	at, err := h.routes().Await()

@@ -24,6 +24,7 @@ type Metrics struct {
 	refused    *prometheus.CounterVec
 	epoch      *prometheus.GaugeVec
 	ready      *prometheus.GaugeVec
+	node       *prometheus.GaugeVec
 	lag        prometheus.Histogram
 	conditions *conditionMetrics
 	backups    *backup.Metrics
@@ -96,15 +97,26 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 			Name: "lockstep_operator_cluster_ready_instances",
 			Help: "Instances that serve their role.",
 		}, labels),
+		node: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "lockstep_operator_node_info",
+			Help: "1 for the node on which this operator pod runs. The installation is the namespace of the leader's lock.",
+		}, []string{"installation", "node"}),
 		lag: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "lockstep_operator_timer_lag_seconds",
 			Help:    "How late a timer of this operator fires, sampled four times a second. It grows when the operator is short of CPU.",
 			Buckets: []float64{.005, .025, .1, .25, 1, 5},
 		}),
 	}
-	registry.MustRegister(m.lag)
+	registry.MustRegister(m.lag, m.node)
 	registry.MustRegister(m.failovers, m.duration, m.lost, m.unbounded, m.copies, m.differed, m.refused, m.epoch, m.ready, m.conditions, m.backups, m.sets)
 	return m
+}
+
+// RunsOn publishes the node of this operator, so that an alert can tell when all replicas share one. An empty node is left out.
+func (m *Metrics) RunsOn(installation, node string) {
+	if node != "" {
+		m.node.WithLabelValues(installation, node).Set(1)
+	}
 }
 
 func (m *Metrics) failover(c types.NamespacedName, r *v1alpha1.FailoverReport) {

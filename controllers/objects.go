@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
@@ -30,7 +31,8 @@ func (p *pass) ensureObjects(ctx context.Context) error {
 		failures = append(failures, p.dropUnwanted(ctx, &corev1.Service{}, desired.SentinelName(c.Name)))
 	}
 	objects := p.observer.wanted.Objects(p.Scope)
-	for _, object := range objects.All {
+	evictions := decide.AllowedEvictions(p.Cluster, p.Obs, p.Now())
+	for _, object := range objects.WithBudget(c, evictions) {
 		failures = append(failures, p.Apply(ctx, object))
 	}
 	failures = append(failures, p.routes().DropSelectors(ctx), p.volumes().Ensure(ctx), p.dropOldConfigs(ctx, objects.ConfigMap))

@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
@@ -29,6 +30,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/internal/backup"
 	"github.com/lockstep-db/lockstep/controllers/internal/certificates"
 	"github.com/lockstep-db/lockstep/controllers/internal/owned"
+	"github.com/lockstep-db/lockstep/controllers/internal/pods"
 	"github.com/lockstep-db/lockstep/controllers/internal/routes"
 	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
 	"github.com/lockstep-db/lockstep/controllers/internal/scope"
@@ -66,6 +68,9 @@ type Options struct {
 	// PasswordsEvery is how often to look for new passwords in secrets; 0 means every 30
 	// seconds.
 	PasswordsEvery time.Duration
+	// RoutingDelay is for how long a Service may still lead clients to an instance that it no longer lists, up to
+	// instance.LongestRoutingDelay. Below instance.LeastRoutingDelay, that holds.
+	RoutingDelay time.Duration
 	// Workers is how many clusters are reconciled at the same time.
 	Workers int
 	// CheckConfig returns why the server would refuse a configuration file, in one line. With nil, the
@@ -186,6 +191,7 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 		Watches(&discoveryv1.EndpointSlice{}, handler.EnqueueRequestsFromMapFunc(labelledCluster)).
 		Owns(&networkingv1.NetworkPolicy{}).
 		Owns(&policyv1.PodDisruptionBudget{}).
+		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(pods.ClustersOnNode(r.Client)), builder.WithPredicates(pods.CordonChanges)).
 		WatchesRawSource(source.Func(r.feed)).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: max(1, r.Workers),

@@ -34,7 +34,7 @@ func (p *pass) again() time.Duration {
 	if wake := p.Decision.Wake; !wake.IsZero() && p.Decision.Step.Kind == decide.StepWait {
 		after = min(after, max(wake.Sub(now), time.Millisecond))
 	}
-	if p.Cluster.Status.EvictionsBlocked { // neither the end of the lag nor a cordoned node triggers a reconcile
+	if p.Cluster.Status.EvictionsBlocked { // servers before 0.8.0 do not tell when each replica has caught up
 		after = min(after, paced(lookSoon, p.lag.Starved()))
 	}
 	if p.AwaitsCatchUp(now) {

@@ -15,7 +15,7 @@ import (
 // sharedLock reports that this operator shares the leader's lock with another installation. The lock
 // has the same name in each, so of two installations in one namespace only one works, and nobody sees
 // whose settings count. Helm refuses the second one. Tools that only render the chart do not know of
-// the first.
+// the first. A standby also reports that it shares the leader's node.
 type sharedLock struct {
 	leadership *Leadership // fixed, as the rest
 	namespace  string
@@ -33,7 +33,7 @@ func (s sharedLock) NeedLeaderElection() bool { return false }
 func (s sharedLock) Start(ctx context.Context) error {
 	look := time.NewTicker(lookForOthers)
 	defer look.Stop()
-	told := ""
+	told, compared := "", ""
 	for {
 		select {
 		case <-ctx.Done():
@@ -42,7 +42,11 @@ func (s sharedLock) Start(ctx context.Context) error {
 		}
 		self, holder := s.leadership.current().Identities()
 		pod, own := deploymentOf(self)
-		_, other := deploymentOf(holder)
+		leader, other := deploymentOf(holder)
+		if own != "" && other == own && leader != pod && leader != compared {
+			compared = leader
+			s.compareNodes(ctx, pod, leader)
+		}
 		if own == "" || other == "" || other == own || other == told {
 			continue
 		}
@@ -55,7 +59,18 @@ func (s sharedLock) Start(ctx context.Context) error {
 	}
 }
 
-// pod is this operator's own. Its UID matters to those who describe it.
+// compareNodes warns if this standby is on the leader's node. The scheduler only prefers separate nodes, and moves no pod back
+// after a drain.
+func (s sharedLock) compareNodes(ctx context.Context, standby, leader string) {
+	own := s.pod(ctx, standby)
+	if node := own.Spec.NodeName; node != "" && node == s.pod(ctx, leader).Spec.NodeName {
+		s.events.Eventf(own, nil, corev1.EventTypeWarning, "OperatorsShareNode", "Lead",
+			"%s shares the node %s with the leader, so no failover would follow the loss of that node for over a minute; "+
+				"once another node is available, run: kubectl delete pod %s -n %s", standby, node, standby, s.namespace)
+	}
+}
+
+// pod returns an operator's pod. Its UID matters to those who describe it.
 func (s sharedLock) pod(ctx context.Context, name string) *corev1.Pod {
 	pod := &corev1.Pod{}
 	if err := s.live.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: name}, pod); err != nil {

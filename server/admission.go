@@ -3,6 +3,7 @@ package server
 import (
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/acl"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
@@ -135,7 +136,10 @@ func (s *Server) state() admit.State {
 		flagIf(cfg.MinReplicasToWrite > 0 && cfg.MinReplicasMaxLag > 0 && s.repl.Good() < cfg.MinReplicasToWrite, admit.FewReplicas) |
 		flagIf(s.managed.users.awaited, admit.UsersUnknown)
 	if !state.Any(admit.Following) {
-		return state | flagIf(cfg.ImportMode, admit.Importing)
+		// A former primary is fenced again by the next election, and its successor passes the clients on in turn.
+		betweenPrimaries := state.Any(admit.Fenced) && s.proxy.Accepts() && s.managed.machine.Role() == instance.RoleReplica
+		return state | flagIf(cfg.ImportMode, admit.Importing) | flagIf(betweenPrimaries, admit.Proxying) |
+			flagIf(s.refusesForLastCopy(), admit.FewReplicas)
 	}
 	return state | flagIf(cfg.ReplicaReadOnly && !cfg.Managed, admit.ReadOnlyReplica) |
 		flagIf(!cfg.ReplicaServeStaleData && s.repl.Stale(), admit.Stale) |

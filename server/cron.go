@@ -71,6 +71,7 @@ func (s *Server) cron() {
 	s.sampleRates()
 	s.memory.sample(s)
 	s.aof.SampleMemory()
+	s.expectReaders()
 	s.shutdownCron()
 	s.applyTimeSlice()
 }

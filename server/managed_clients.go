@@ -10,9 +10,23 @@ import (
 // disconnects them, so that they connect again and find the new primary. Clients that understand
 // redirects get its address instead.
 
-// lateClients is for how long the nodes of a cluster may still direct clients to the old primary:
-// each node learns of the new one by itself, most of them within a second or two.
-const lateClients = 3 * time.Second
+// lateClients knows for how long the nodes may still direct clients to this server after a change, since each node learns of a
+// change by itself.
+type lateClients struct {
+	told time.Duration // instance.FollowRequest.RoutingDelayMillis of the last order
+	// readersUntil is on the server's clock. The readers' Services lead to a connected replica, so readers may come until then.
+	readersUntil time.Duration
+}
+
+func (l *lateClients) delay() time.Duration { return max(l.told, instance.LeastRoutingDelay) }
+
+// expectReaders moves readersUntil on for as long as this server is a connected replica of a cluster.
+func (s *Server) expectReaders() {
+	m := &s.managed
+	if m.machine != nil && m.machine.Role() == instance.RoleReplica && !m.machine.Fenced() && !s.repl.Stale() {
+		m.lateClients.readersUntil = s.clock.Elapsed() + m.lateClients.delay()
+	}
+}
 
 // slowestService is for how long a former primary reckons with a Service that still leads to it. It allows for nodes
 // whose kube-proxy is far behind.
@@ -53,7 +67,7 @@ func (s *Server) sendClientsAway() {
 // is a replica, so that one may have to connect again as well. Both first get the replies to
 // their requests.
 func (s *Server) sendLateClientsAway() {
-	s.reactor.After(lateClients, func() {
+	s.reactor.After(s.managed.lateClients.delay(), func() {
 		if s.managed.machine.Role() != instance.RoleReplica {
 			return
 		}

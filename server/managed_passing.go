@@ -33,7 +33,7 @@ func (s *Server) passable(c *conn) bool {
 func (s *Server) aimPassing(change commit.RoleChange) {
 	to := link.Target{Host: change.Target.Host, Port: change.Target.Port, Encrypted: change.Target.Encrypted}
 	if change.Planned {
-		s.proxy.Begin(to, lateClients)
+		s.proxy.Begin(to, s.managed.lateClients.delay())
 	} else if change.Was == instance.RoleReplica {
 		s.proxy.Retarget(to)
 	}
@@ -102,7 +102,8 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 	if m.machine == nil || !m.users.known || c.user.Name() != instance.ReplicationUser || c.has(flagStranger) {
 		return errNoInstance
 	}
-	if !m.machine.ActingPrimary() && !s.core.HandedOver() { // one that has just handed over passes the client on in turn
+	passesOnInTurn := s.core.HandedOver() || s.proxy.Accepts()
+	if !m.machine.ActingPrimary() && !passesOnInTurn {
 		return command.ErrReadOnly
 	}
 	id, dismissAfter, ok := proxy.ParseIdentity(words, s.keyspace.Databases())

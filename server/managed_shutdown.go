@@ -27,9 +27,10 @@ const successorSettles = time.Second
 func (s *Server) awaitSuccessor() bool {
 	m, now := &s.managed, s.clock.Elapsed()
 	s.stopping.deadline, s.stopping.tookWrites = now+s.shutdownTimeout(), now // a former primary may get its role back
-	hasReaders := s.stopping.signal == "SIGTERM" && m.hasReaders(s.repl.Stale())
+	s.expectReaders()
+	hasReaders := s.stopping.signal == "SIGTERM" && now < m.lateClients.readersUntil
 	if hasReaders {
-		s.stopping.readersUntil = now + lateClients
+		s.stopping.readersUntil = m.lateClients.readersUntil
 	}
 	if s.config.ShutdownTimeout != 0 && (hasReaders || s.proxy.Active() || s.core.HandedOver()) {
 		return true // clients have yet to find another replica, or the successor of this former primary
@@ -40,27 +41,23 @@ func (s *Server) awaitSuccessor() bool {
 	if lease, _ := m.machine.Lease(now); lease.Members < 2 {
 		return false
 	}
-	s.log.Noticef("Serving until another instance has taken over, for up to %v.", s.shutdownTimeout())
+	if !s.guardLastCopy() {
+		s.log.Noticef("Serving until another instance has taken over, for up to %v.", s.shutdownTimeout())
+	}
 	return true
-}
-
-// hasReaders reports whether the readers' Services may lead to this server, which they do for a connected replica. Each node
-// learns by itself that a pod is being deleted, and until then its clients would be refused.
-func (m *managedState) hasReaders(disconnected bool) bool {
-	return m.machine != nil && m.machine.Role() == instance.RoleReplica && !m.machine.Fenced() && !disconnected
 }
 
 // mayBeSucceeded reports whether to continue serving, or to wait longer for the successor.
 func (s *Server) mayBeSucceeded() bool {
 	st, m, now := s.stopping, s.managed.machine, s.clock.Elapsed()
+	hasLastCopy := s.guardLastCopy()
 	if !m.ActingPrimary() {
 		if st.succeededAt == 0 {
 			st.succeededAt = now
 		}
 		st.tookWrites = now
 		settles := m.Role() == instance.RolePrimary && now-st.succeededAt < successorSettles
-		readersCome := now < st.readersUntil && s.managed.hasReaders(s.repl.Stale())
-		return s.proxy.Active() || s.core.HandedOver() || settles || readersCome
+		return s.proxy.Active() || s.core.HandedOver() || settles || now < st.readersUntil
 	}
 	st.succeededAt = 0
 	if m.Verdict(now) != instance.WritesLeaseExpired {
@@ -71,6 +68,9 @@ func (s *Server) mayBeSucceeded() bool {
 	// whoever deletes its namespace waits for this process.
 	lease, _ := m.Lease(now)
 	alone := now-st.tookWrites >= time.Duration(lease.DurationMillis)*time.Millisecond/4
+	if hasLastCopy && s.repl.Behind() && !st.standstill.hasLasted(s.shutdownTimeout(), now) {
+		alone = false // replicas that are far behind renew no lease, but still receive
+	}
 	return !alone && lease.Members > 1 && now < st.deadline
 }
 

@@ -59,6 +59,8 @@ type managedState struct {
 	node         *shard.Node // becomes Server.shard when the server has slots
 	// serviceLagsUntil is on the clock: see mayBeByService.
 	serviceLagsUntil time.Duration
+	lateClients      lateClients
+	lastCopyFor      time.Duration // instance.PromoteRequest.LastCopyMillis; 0: a volume outlives the pod
 	mover            *transfer.Mover
 	slotFloor        slots.Position // of the last PromoteRequest
 	growth           growth

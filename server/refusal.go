@@ -60,6 +60,9 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 	case state.Any(admit.QuorumLost):
 		return &instance.Refusal{Reason: instance.RefusesReplicas, Message: fmt.Sprintf(
 			"fewer than %d replicas acknowledge writes, which durability.mode Quorum asks for", s.repl.Sync().Replicas)}
+	case s.refusesForLastCopy():
+		return &instance.Refusal{Reason: instance.RefusesReplicas,
+			Message: "its data ends with its pod, which is being deleted, and no replica has taken over yet"}
 	case state.Any(admit.FewReplicas):
 		return &instance.Refusal{Reason: instance.RefusesReplicas, Message: fmt.Sprintf(
 			"fewer than %d replicas are in step, which min-replicas-to-write asks for", s.config.MinReplicasToWrite)}

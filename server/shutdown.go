@@ -22,6 +22,7 @@ type shutdownOptions struct {
 // stopping is a shutdown under way.
 type stopping struct {
 	shutdownOptions
+	began    time.Duration
 	step     stopStep
 	deadline time.Duration // of the step, on the server's clock; 0: it has none
 	waiters  []*conn       // clients that sent SHUTDOWN, and wait for the end
@@ -31,6 +32,7 @@ type stopping struct {
 	succeededAt time.Duration // when another instance was seen to take over; 0: not yet
 
 	readersUntil time.Duration // a replica serves up to this moment; 0: it does not wait for its readers
+	lastCopy     lastCopy
 	standstill   standstill
 	headway      headway
 }
@@ -67,7 +69,7 @@ func (s *Server) shutdown(o shutdownOptions) error {
 		return s.finishShutdown()
 	}
 	s.log.Warningf("User requested shutdown (%s)...", o.reason)
-	s.stopping = &stopping{shutdownOptions: o}
+	s.stopping = &stopping{shutdownOptions: o, began: s.clock.Elapsed()}
 	s.core.SetStopping(true)
 	s.process.TellStopping()
 	s.statusChanged()
@@ -98,7 +100,7 @@ func (o shutdownOptions) hurries(step stopStep) bool {
 func (s *Server) awaitReplicas() error {
 	st := s.stopping
 	st.step, st.deadline = stopAwaitsReplicas, 0
-	if st.now || !s.replicasMayCatchUp() {
+	if st.now || st.lastCopy != notLastCopy || !s.replicasMayCatchUp() {
 		return s.finishShutdown()
 	}
 	st.deadline = s.clock.Elapsed() + s.shutdownTimeout()

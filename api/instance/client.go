@@ -138,6 +138,9 @@ func (c *Client) Promote(ctx context.Context, r PromoteRequest) (*Status, error)
 	if r.Sync != nil && r.Sync.Replicas == 0 && c.AtLevelZero() {
 		r.Sync = nil
 	}
+	if c.AtLevelZero() {
+		r.LastCopyMillis = 0
+	}
 	return c.post(ctx, PathPromote, r)
 }
 

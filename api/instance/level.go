@@ -127,12 +127,12 @@ func (c *Client) inTurn(ctx context.Context, request func() LeaseRequest) (*Stat
 
 func (r FollowRequest) levelZero() FollowRequest {
 	r.Primary.Name, r.Zone, r.ReplicationID, r.Ancestors = "", "", "", ""
-	r.BootID, r.StatusSeq, r.ClusterUID, r.RepairAfter = "", 0, "", ""
+	r.BootID, r.StatusSeq, r.ClusterUID, r.RepairAfter, r.RoutingDelayMillis = "", 0, "", "", 0
 	return r
 }
 
 func (r HandoverRequest) levelZero() HandoverRequest {
-	r.BootID, r.StatusSeq, r.CatchUp, r.PatienceMillis = "", 0, false, 0
+	r.BootID, r.StatusSeq, r.CatchUp, r.PatienceMillis, r.LastCopyMillis = "", 0, false, 0, 0
 	return r
 }
 

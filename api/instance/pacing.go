@@ -5,6 +5,8 @@ package instance
 type Pacing struct {
 	// Supported: the server obeys HandoverRequest.CatchUp.
 	Supported bool `json:"supported,omitempty"`
+	// PerReplica: the server reports Replica.LagMillis, and obeys HandoverRequest.OnlyCatchUp. False before 0.8.0.
+	PerReplica bool `json:"perReplica,omitempty"`
 	// Successor is the instance ID of the replica that is catching up for a handover; empty when there is none.
 	Successor string `json:"successor,omitempty"`
 	// HeldBack: writers have been waiting for replicas for seconds. Single waits do not count.

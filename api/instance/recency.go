@@ -49,6 +49,10 @@ func (r *Recency) ReplicasAreStale() bool {
 // LagsAfter is the age of an unreplicated write from which a primary that gets SIGTERM may be unable to hand over in time.
 const LagsAfter = 2 * time.Second
 
+// LagStep is the unit of Replica.LagMillis. A status in which that number changes is sent whole, so the ordinary delay of an
+// acknowledgement has to round to 0.
+const LagStep = 500 * time.Millisecond
+
 // ReplicasLag reports whether a primary has had unreplicated writes for LagsAfter. r may be nil.
 func (r *Recency) ReplicasLag() bool {
 	return r != nil && r.UnreplicatedMillis >= LagsAfter.Milliseconds()

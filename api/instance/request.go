@@ -90,6 +90,9 @@ type PromoteRequest struct {
 	// SlotFloor, unless 0, says that the cluster is a shard. The primary serves no slot if its ledger is before
 	// this position, as after the loss of all volumes. Servers without Status.Shard ignore it, and must not be elected.
 	SlotFloor int64 `json:"slotFloor,omitempty"`
+	// LastCopyMillis, unless 0, says that the primary's data ends with its pod, and how long after SIGTERM that pod is killed.
+	// The primary then blocks writes at the signal, and uses that time to hand its writes on. Servers before 0.8.0 ignore it.
+	LastCopyMillis int64 `json:"lastCopyMillis,omitempty"`
 }
 
 // SyncTerms say what an acknowledged write promises: so many of these instances hold it,
@@ -123,11 +126,21 @@ type FollowRequest struct {
 	// nothing since, it takes a full resync and then reports CheckState.RepairedAfter. Otherwise the field is
 	// ignored, so the request can be repeated. A request without it cancels a repair that has not replaced the data yet.
 	RepairAfter string `json:"repairAfter,omitempty"`
+	// RoutingDelayMillis is for how long a Service may still lead clients to an instance that it no longer lists. For so long a
+	// former primary proxies its clients, and a replica that gets SIGTERM serves its readers. Servers use at least
+	// LeastRoutingDelay, and those before 0.8.0 use only that.
+	RoutingDelayMillis int64 `json:"routingDelayMillis,omitempty"`
 	// ResyncFull makes the replica take a full resynchronization, each time it is sent.
 	//
 	// Deprecated: a replica asks for one by itself when its data cannot be continued.
 	ResyncFull bool `json:"resyncFull,omitempty"`
 }
+
+// The range of FollowRequest.RoutingDelayMillis. The longest delay leaves a deleted pod half of its grace period.
+const (
+	LeastRoutingDelay   = 3 * time.Second
+	LongestRoutingDelay = 30 * time.Second
+)
 
 // Endpoint is where an instance serves its clients and replicas.
 type Endpoint struct {
@@ -188,6 +201,11 @@ type HandoverRequest struct {
 	// down for a few seconds, and answers CodeCatchingUp, after which the operator repeats the request. Servers without
 	// Pacing.Supported ignore the field.
 	CatchUp bool `json:"catchUp,omitempty"`
+	// OnlyCatchUp asks for the slowing alone: the primary keeps its role, and always answers CodeCatchingUp. Only servers with
+	// Pacing.PerReplica obey it.
+	OnlyCatchUp bool `json:"onlyCatchUp,omitempty"`
+	// LastCopyMillis is as in PromoteRequest. The primary's volume claim may have been deleted since the promotion.
+	LastCopyMillis int64 `json:"lastCopyMillis,omitempty"`
 	// PatienceMillis is for how long after the handover clients may wait for the successor, up to MaxPatienceMillis. Servers
 	// before 0.7.0, and all servers if the field is 0, let them wait for 2 s.
 	PatienceMillis int64 `json:"patienceMillis,omitempty"`

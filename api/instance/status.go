@@ -317,6 +317,9 @@ type Replica struct {
 	AckedOffset      *int64    `json:"ackedOffset"`                // nil before the first acknowledgement
 	SyncedOffset     *int64    `json:"syncedOffset,omitempty"`     // on the replica's disk; nil when it has told nothing of one
 	LastAckAgeMillis *int64    `json:"lastAckAgeMillis,omitempty"` // nil before the first acknowledgement
+	// LagMillis is the age of the oldest write that the replica has not acknowledged, rounded down to LagStep. Beyond
+	// StaleAfter it is only a lower limit. See Pacing.PerReplica.
+	LagMillis int64 `json:"lagMillis,omitempty"`
 }
 
 // Divergence is a command of the primary's stream that a replica could not apply. The

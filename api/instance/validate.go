@@ -82,6 +82,9 @@ func (r FollowRequest) Validate() error {
 			return err
 		}
 	}
+	if r.RoutingDelayMillis < 0 || r.RoutingDelayMillis > LongestRoutingDelay.Milliseconds() {
+		return fmt.Errorf("routingDelayMillis %d: want 0 to %d", r.RoutingDelayMillis, LongestRoutingDelay.Milliseconds())
+	}
 	return validLease(r.LeaseMillis)
 }
 

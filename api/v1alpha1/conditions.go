@@ -28,6 +28,8 @@ const (
 	ConditionFailoverInProgress = "FailoverInProgress"
 	// ConditionRollingUpdate: pods are being replaced, replicas first.
 	ConditionRollingUpdate = "RollingUpdate"
+	// ConditionDrainable: false while a pod on a cordoned node may not be evicted. Absent otherwise.
+	ConditionDrainable = "Drainable"
 	// ConditionAccessClosed: clients need a password.
 	ConditionAccessClosed = "AccessClosed"
 	// ConditionUsersReady: every instance knows the users that the spec asks for.
@@ -100,6 +102,9 @@ const (
 	ReasonMovingIn             = "MovingIn"
 	ReasonWaitingForInstances  = "WaitingForInstances"
 	ReasonWaking               = "Waking"
+
+	// Drainable
+	ReasonInstanceNeeded = "InstanceNeeded"
 
 	// ReplicationHealthy
 	ReasonAllReplicasConnected  = "AllReplicasConnected"

@@ -89,8 +89,8 @@ type LockstepClusterStatus struct {
 	// +optional
 	StaleBelowOffset int64 `json:"staleBelowOffset,omitempty"`
 
-	// evictionsBlocked is true while the replicas lag so far that the primary could not hand over in time. The
-	// disruption budget then allows no eviction. Operator state.
+	// evictionsBlocked is true while the cluster cannot spare any one of its instances, as when a replica lags or is
+	// down. The disruption budget then allows no eviction, except of one pod that can be spared. Operator state.
 	// +optional
 	EvictionsBlocked bool `json:"evictionsBlocked,omitempty"`
 
@@ -369,6 +369,7 @@ const (
 	FailoverScaleDown          FailoverReason = "ScaleDown"
 	FailoverInstanceFenced     FailoverReason = "InstanceFenced"
 	FailoverNodeDrain          FailoverReason = "NodeDrain"
+	FailoverNodeShared         FailoverReason = "NodeShared"    // its node had so many instances that no failover could follow that node's loss
 	FailoverStorageFailed      FailoverReason = "StorageFailed" // the primary could not write its data to disk, and refused writes
 	FailoverCutover            FailoverReason = "Cutover"       // the cluster has left the server whose data it moved in
 	FailoverEpochConflict      FailoverReason = "EpochConflict" // an instance obeys an epoch that the status does not know, as after a restore

@@ -104,6 +104,10 @@ resources:
   limits:
     memory: 512Mi
 
+# -- How long instances serve clients that a Service still sends to them after a switchover or the deletion of a pod,
+# from 3s to 30s. Empty means 15s, which covers a kube-proxy that waits 10 s, as on GKE.
+routingDelay: ""
+
 podDisruptionBudget:
   # -- Let a drain take one operator pod at a time.
   create: true

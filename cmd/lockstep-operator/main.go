@@ -28,6 +28,7 @@ type flags struct {
 	lockNamespace  string
 	identity       string
 	podIP          string
+	node           string
 	instanceImage  string
 	metricsAddress string
 	healthAddress  string
@@ -37,6 +38,7 @@ type flags struct {
 	namespaces     []string
 	workers        int
 	secretsEvery   time.Duration
+	routingDelay   time.Duration
 	version        bool
 }
 
@@ -81,11 +83,13 @@ func parseFlags(args []string, getenv func(string) string, stderr io.Writer) (fl
 	set.StringVar(&namespaces, "namespaces", "", "namespaces to manage, separated by commas; by default all")
 	set.IntVar(&f.workers, "workers", 64, "how many clusters to work on at the same time")
 	set.DurationVar(&f.secretsEvery, "secret-poll-interval", 30*time.Second, "how often to read each cluster's Secrets for new passwords and client certificates")
+	set.DurationVar(&f.routingDelay, "routing-delay", 15*time.Second,
+		"how long instances serve clients that a Service still sends to them after a switchover or the deletion of a pod")
 	set.BoolVar(&f.version, "version", false, "print the version and end")
 	if err := set.Parse(args); err != nil {
 		return flags{}, err
 	}
-	f.identity, f.podIP = getenv("POD_NAME"), getenv("POD_IP")
+	f.identity, f.podIP, f.node = getenv("POD_NAME"), getenv("POD_IP"), getenv("NODE_NAME")
 	for _, namespace := range strings.Split(namespaces, ",") {
 		if namespace = strings.TrimSpace(namespace); namespace != "" {
 			f.namespaces = append(f.namespaces, namespace)
@@ -118,6 +122,8 @@ func (f flags) check(set *flag.FlagSet) error {
 		return fmt.Errorf("--log-format %q: want json or text", f.logFormat)
 	case f.secretsEvery < time.Second:
 		return fmt.Errorf("--secret-poll-interval %v: want 1s or more", f.secretsEvery)
+	case f.routingDelay < instance.LeastRoutingDelay || f.routingDelay > instance.LongestRoutingDelay:
+		return fmt.Errorf("--routing-delay %v: want %v to %v", f.routingDelay, instance.LeastRoutingDelay, instance.LongestRoutingDelay)
 	case f.workers < 1:
 		return fmt.Errorf("--workers %d: want 1 or more", f.workers)
 	}

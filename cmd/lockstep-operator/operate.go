@@ -63,6 +63,7 @@ func operate(ctx context.Context, f flags, stderr io.Writer) error {
 	defer stop()
 
 	counters := controllers.NewMetrics(metrics.Registry)
+	counters.RunsOn(f.lockNamespace, f.node)
 	for {
 		logger.Info("start", "version", instance.Version, "instanceImage", f.instanceImage, "namespaces", f.namespaces)
 		err := manage(log.IntoContext(ctx, logger), config, f, counters, probes)
@@ -120,6 +121,7 @@ func manage(ctx context.Context, config *rest.Config, f flags, counters *control
 		Namespaces:     f.namespaces,
 		Workers:        f.workers,
 		PasswordsEvery: f.secretsEvery,
+		RoutingDelay:   f.routingDelay,
 		CheckConfig:    configcheck.File,
 	})
 	if err := reconciler.AddTo(mgr); err != nil {

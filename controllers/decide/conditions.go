@@ -49,6 +49,9 @@ func SetConditions(c *v1alpha1.LockstepCluster, obs Observation, d Decision, pro
 	if !standsBy(&c.Status) {
 		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionStandbyInSync)
 	}
+	if len(redundancyOf(rp.facts).heldOnCordonedNode()) == 0 {
+		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionDrainable)
+	}
 	if !MovesIn(&c.Status) {
 		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionCutoverReady)
 	}
@@ -82,6 +85,9 @@ func (rp report) conditions(d Decision, problems []Problem, verdict stall.Verdic
 	}
 	if rp.facts.movesIn() {
 		conditions = append(conditions, rp.cutoverReady(instance.CutoverStop))
+	}
+	if held := redundancyOf(rp.facts).heldOnCordonedNode(); len(held) > 0 {
+		conditions = append(conditions, rp.drainable(held[0]))
 	}
 	conditions = append(conditions, rp.readyCondition(d, conditions), rp.reconciling(conditions, verdict))
 	return conditions
@@ -193,7 +199,7 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 		}
 	}
 	primary := rp.primary.View.Status
-	switch slow := rp.slowLinks(); {
+	switch slow, lagging := rp.slowLinks(), rp.laggingReplicas(); {
 	case replicas == 0:
 		return condition(kind, true, v1alpha1.ReasonNoReplicas, "the cluster has one instance")
 	case len(diverged) > 0:
@@ -218,15 +224,13 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 			rp.status.Primary, strings.Join(outside, ", "))
 	case primary.Sync != nil && primary.Sync.Stuck:
 		return condition(kind, false, v1alpha1.ReasonWritersHeldBack, "%s", rp.heldBackInWords())
-	case rp.status.EvictionsBlocked:
+	case len(lagging) > 0:
 		return condition(kind, false, v1alpha1.ReasonReplicasLag,
-			"the replicas lag too far behind for %s to switch over before its pod would be stopped, "+
-				"so pod evictions and node drains have to wait; "+
-				"if the primary's node is cordoned, the operator throttles writes until a replica has caught up, and switches over",
-			rp.status.Primary)
+			"these replicas lag seconds behind %s, so a failover could lose those writes, and node drains may have to wait: %s; "+
+				"give them more bandwidth or CPU, or write less", rp.status.Primary, strings.Join(lagging, ", "))
 	}
 	follow := fmt.Sprintf("%d of %d replicas are connected to %s", replicas, replicas, rp.status.Primary)
-	if shared := rp.tooManyBesidePrimary(rp.primary, func(p Pod) string { return p.Node }); shared != nil {
+	if shared := redundancyOf(rp.facts).tooManyBeside(rp.primary, nodeOf); shared != nil {
 		return condition(kind, true, v1alpha1.ReasonReplicasShareNode, "%s, but the primary shares the node %s with %s: if that node is lost, too few instances are left for an automatic failover; "+
 			"give each instance a node of its own, or switch over to an instance on another node", follow, rp.primary.Pod.Node,
 			strings.Join(shared, ", "))
@@ -241,26 +245,11 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 // crowdedZone returns a zone with too many voters, and their names. Any of them may be the primary one day.
 func (rp report) crowdedZone() (zone string, names []string) {
 	for _, m := range rp.obs.Members {
-		if others := rp.tooManyBesidePrimary(m, func(p Pod) string { return p.Zone }); m.Voter && others != nil {
+		if others := redundancyOf(rp.facts).tooManyBeside(m, func(p Pod) string { return p.Zone }); m.Voter && others != nil {
 			return m.Pod.Zone, append([]string{m.Name}, others...)
 		}
 	}
 	return "", nil
-}
-
-// tooManyBesidePrimary returns the voters in the primary's place, if they alone can keep its lease alive (see
-// revocation) or be the only holders of an acknowledged write; otherwise nil. The scheduler only prefers
-// separate nodes, and does not move a pod back after a drain.
-func (rp report) tooManyBesidePrimary(primary Member, place func(Pod) string) (names []string) {
-	for _, m := range rp.obs.Members {
-		if m.Voter && m.Name != primary.Name && place(m.Pod) != "" && place(m.Pod) == place(primary.Pod) {
-			names = append(names, m.Name)
-		}
-	}
-	if holders := rp.status.PromisedReplicas(); len(names) >= len(rp.status.Voters)/2 || (holders > 0 && len(names) >= holders) {
-		return names
-	}
-	return nil
 }
 
 func (rp report) backlogSufficient() metav1.Condition {
@@ -403,10 +392,15 @@ func (rp report) rollingUpdate() metav1.Condition {
 	if next := slices.IndexFunc(rp.obs.Members, func(m Member) bool {
 		return m.Wanted && m.Pod.Outdated && m.Name != rp.status.Primary
 	}); next >= 0 {
-		if behind := rp.upkeep.awaitedInsteadOf(rp.obs.Members[next]); len(behind) > 0 {
+		if behind := redundancyOf(rp.facts).awaitedInsteadOf(rp.obs.Members[next]); len(behind) > 0 {
 			return condition(kind, true, v1alpha1.ReasonUpdateWaiting, "pods to replace: %s; waiting for replicas to catch up with the primary: %s",
-				strings.Join(outdated, ", "), strings.Join(behind, ", "))
+				strings.Join(outdated, ", "), strings.Join(namesOf(behind), ", "))
 		}
+	}
+	if rp.election.onlyPrimaryOutdated() && rp.facts.primaryActs() && rp.election.bestTarget() == "" && rp.replicasLagUnpaced() {
+		return condition(kind, true, v1alpha1.ReasonUpdateWaiting,
+			"pods to replace: %s; waiting for a replica to catch up, because a server before 0.7.0 cannot throttle its writers for that: "+
+				"write less for a moment, or give the replicas more bandwidth", rp.status.Primary)
 	}
 	if rp.election.onlyPrimaryOutdated() && rp.election.addressMayBeCached() {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting,

@@ -6,9 +6,9 @@
 // that may be done at the same time. The functions named after a completed step (transition.go) return the cluster to store.
 // The caller stores that by compare-and-swap before it acts on it.
 //
-// Six types share the work. Each opens with its promise and invariants, and uses only types that stand above it here. The first
-// four decide, and neither build nor read text; structure_test.go holds all that. An audit of who becomes the primary can stop
-// after those four. An audit of whose data is dropped cannot, because the server and other packages take part:
+// Seven types share the work. Each opens with its promise and invariants, and uses only types that stand above it here. The first
+// five decide, and neither build nor read text; structure_test.go holds all that. An audit of who becomes the primary can stop
+// after those five. An audit of whose data is dropped cannot, because the server and other packages take part:
 // docs/internals/dropping-data.md lists every way, with its guard and its tests.
 //
 //	terms.go            the words that recur in this package
@@ -34,6 +34,10 @@
 //	ancestors.go        the cluster's earlier histories, for standbys and for stale candidates
 //	origin.go           migration from a server outside; standby.go: following one for good
 //
+// # redundancy: which instances can be spared
+//
+//	redundancy.go       the one rule for evictions and updates, and the disruption budget that follows from it
+//
 // # election: who is the primary
 //
 //	election.go         the type, and who may be chosen
@@ -49,6 +53,7 @@
 //	first_primary.go    what stands in for the status when a cluster is created over old volumes
 //	restore_first.go    when the archive is restored before a commit
 //	handover.go         why and where a healthy primary moves
+//	placement.go        the move to a better node, and the throttling that lets a drain or an update go on
 //	disks.go            who is passed over for a disk that hangs
 //	waits.go            the reasons for which it waits
 //

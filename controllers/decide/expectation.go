@@ -111,6 +111,7 @@ func (el election) savedUntil(old holding, beyond int64) time.Time {
 		return el.facts.oldPrimary().gaveUp(View{Status: st}) && st.Stopping && st.Offset != nil && *st.LastWriteOffset() > beyond
 	}
 	switch {
+	case m.Claim == ClaimEphemeral && (m.Pod.Deleting || m.Pod.UID != m.View.PodUID): // what it has saved goes with its pod
 	case savedMore(m.View.Status):
 		return m.View.HeardAt.Add(restartGrace)
 	case savedMore(m.View.LastBoot):

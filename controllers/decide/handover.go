@@ -9,7 +9,7 @@ import (
 )
 
 // A planned move: a healthy primary hands over because it is about to end, because a
-// user asks for it, or because its pod or its disk has to be replaced.
+// user asks for it, or because its pod or its disk has to be replaced. placement.go has the moves for a better node.
 
 const (
 	// handoverRetry is how long a failed handover rests.
@@ -21,9 +21,6 @@ const (
 	catchUpRetry = 250 * time.Millisecond
 	// catchUpKept is for how long after the last such request the primary goes on slowing its writers.
 	catchUpKept = 5 * time.Second
-	// drainRest is how long the primary stays before it leaves one cordoned node for another. Otherwise it would go round in
-	// circles while all nodes are cordoned and all links are slow.
-	drainRest = time.Minute
 )
 
 // plannedMove decides whether a healthy primary should move.
@@ -37,7 +34,7 @@ func (el election) plannedMove() (PlannedMove, bool) {
 	case el.facts.switchoverTarget() != "" && el.facts.switchoverTarget() != el.status.Primary:
 		m, _ := el.obs.Member(el.facts.switchoverTarget())
 		switch {
-		case m.Wanted && el.facts.canCatchUp(m):
+		case m.Wanted && el.facts.canCatchUp(m) && !redundancyOf(el.facts).wouldNotStay(m):
 			return move(m.Name, v1alpha1.FailoverSwitchover), true
 		case el.facts.diskFails() && el.mayLeaveDisk(): // writes cannot wait for the one that was named
 			return move(el.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
@@ -45,8 +42,6 @@ func (el election) plannedMove() (PlannedMove, bool) {
 		return move("", v1alpha1.FailoverSwitchover), true
 	case el.facts.mustStop(el.primary):
 		return move(el.bestTarget(), v1alpha1.FailoverInstanceFenced), true
-	case el.holdsUpDrain():
-		return move(el.bestTarget(), v1alpha1.FailoverNodeDrain), true
 	case !el.primary.Wanted && !el.facts.disputed():
 		return move(el.bestTarget(), v1alpha1.FailoverScaleDown), true
 	case el.updateMovesPrimary():
@@ -54,19 +49,10 @@ func (el election) plannedMove() (PlannedMove, bool) {
 	case el.facts.diskFails() && el.mayLeaveDisk():
 		return move(el.targetWithDisk(), v1alpha1.FailoverStorageFailed), true
 	}
-	return move("", v1alpha1.FailoverSwitchover), false
-}
-
-// holdsUpDrain reports whether the primary has to move before its node can be drained. The eviction is refused while the
-// replicas lag, and under steady writes only a planned move ends the lag.
-func (el election) holdsUpDrain() bool {
-	if !el.primary.Pod.NodeCordoned || !el.status.EvictionsBlocked || el.facts.disputed() {
-		return false
+	if target, reason := el.betterNode(); target != "" {
+		return move(target, reason), true
 	}
-	target, found := el.obs.Member(el.bestTarget())
-	last := el.status.LastFailover
-	justMoved := last != nil && last.Reason == v1alpha1.FailoverNodeDrain && el.now.Sub(last.CompletedAt.Time) < drainRest
-	return found && (!target.Pod.NodeCordoned || !justMoved)
+	return move("", v1alpha1.FailoverSwitchover), false
 }
 
 // updateMovesPrimary reports whether a rolling update has reached the primary, and nothing holds it up.
@@ -124,13 +110,18 @@ func (el election) mayLeaveDisk() bool {
 // that the primary does not move again in a moment, and last the one to which a handover
 // has just failed. A replica that has to catch up first comes after all that need not.
 func (el election) bestTarget() string {
+	return el.bestTargetOf(func(Member) bool { return true })
+}
+
+// bestTargetOf is bestTarget among some of the replicas.
+func (el election) bestTargetOf(isFit func(Member) bool) string {
 	failed := ""
 	if f := el.obs.Handover; f != nil && instance.CodeOf(f.Err) != instance.CodeCatchingUp {
 		failed = f.Target
 	}
 	var best Member
 	for _, m := range el.obs.Members {
-		if !el.facts.canCatchUp(m) || !m.Wanted {
+		if !el.facts.canCatchUp(m) || !m.Wanted || !isFit(m) {
 			continue
 		}
 		if best.Name == "" || best.Name == failed || (m.Name != failed && el.betterTarget(m, best)) {
@@ -155,6 +146,9 @@ func (el election) betterTarget(a, b Member) bool {
 	}
 	if paced := el.facts.catchingUp(); paced == a.Name || paced == b.Name {
 		return paced == a.Name // the pacing would begin anew with each change of the target
+	}
+	if rd := redundancyOf(el.facts); rd.isCrowded(a) != rd.isCrowded(b) {
+		return !rd.isCrowded(a)
 	}
 	if slow := a.View.Status.DiskVerdict() == instance.DiskSlow; slow != (b.View.Status.DiskVerdict() == instance.DiskSlow) {
 		return !slow

@@ -44,7 +44,9 @@ type Observation struct {
 	Unrouted bool
 	// Archive is how far the archive of spec.backup reaches; zero when no archiver has reported that.
 	Archive control.End
-	Size    Size
+	// RoutingDelay is for how long a Service may still lead to an instance that it no longer lists; 0: the servers' default.
+	RoutingDelay time.Duration
+	Size         Size
 }
 
 // PlannedMove is a planned change of primary.
@@ -127,6 +129,8 @@ type Pod struct {
 	// NodeCordoned: the node would not take this pod again, as when it is being drained.
 	NodeCordoned bool
 	Deleting     bool // asked to end; also when it is Missing and its process is still heard
+	// GracePeriod is how long after SIGTERM its server is killed.
+	GracePeriod time.Duration
 	// Finalizers keep the pod in the API after its end, until whoever has set them takes them off.
 	Finalizers []string
 	// Kept: it has ended, and they have kept it for longer than it takes to clean up after a pod.

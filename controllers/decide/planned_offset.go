@@ -4,11 +4,11 @@ import "github.com/lockstep-db/lockstep/api/v1alpha1"
 
 // A planned move must lose nothing (G9), also if its election has to be repeated because the successor fails before it leads.
 
-// isPlanned reports whether somebody has asked Kubernetes or the operator for a change of primary, and so can wait for it. A
+// IsPlanned reports whether somebody has asked Kubernetes or the operator for a change of primary, and so can wait for it. A
 // server that gets SIGTERM although its pod is not deleted, as when its node shuts down, follows the rules of a crash.
-func isPlanned(reason v1alpha1.FailoverReason) bool {
+func IsPlanned(reason v1alpha1.FailoverReason) bool {
 	switch reason {
-	case v1alpha1.FailoverNodeDrain, v1alpha1.FailoverPodDeleted, v1alpha1.FailoverSwitchover,
+	case v1alpha1.FailoverNodeDrain, v1alpha1.FailoverNodeShared, v1alpha1.FailoverPodDeleted, v1alpha1.FailoverSwitchover,
 		v1alpha1.FailoverRollingUpdate, v1alpha1.FailoverScaleDown, v1alpha1.FailoverInstanceFenced:
 		return true
 	default:
@@ -20,7 +20,7 @@ func isPlanned(reason v1alpha1.FailoverReason) bool {
 // it is not, or if the old primary did not give its role up in order.
 func (el election) offsetToKeep() *int64 {
 	f := el.status.Failover
-	if f.KeepOffset == nil && isPlanned(f.Reason) {
+	if f.KeepOffset == nil && IsPlanned(f.Reason) {
 		return el.lastWriteOfRole()
 	}
 	return f.KeepOffset

@@ -43,7 +43,7 @@ func (uk upkeep) movesToNewClass(m Member) bool {
 // othersSuffice reports whether the cluster can do without one instance: all other instances are ready, have caught up and keep
 // their volumes.
 func (uk upkeep) othersSuffice(goes Member) bool {
-	return len(uk.awaitedInsteadOf(goes)) == 0 && !slices.ContainsFunc(uk.obs.Members, func(m Member) bool {
+	return uk.othersStandIn(goes) && !slices.ContainsFunc(uk.obs.Members, func(m Member) bool {
 		keepsStorage := m.Claim == ClaimEphemeral || m.Claim.HasVolume()
 		dependable := uk.facts.ready(m) && !leaving(m) && keepsStorage
 		return m.Wanted && m.Name != goes.Name && !dependable

@@ -98,7 +98,7 @@ func (uk upkeep) mayRemount(m Member) bool {
 	}
 	primaryIsSound := uk.facts.primaryActs() && uk.status.Failover == nil && uk.primary.View.Status.DiskError == ""
 	if primaryIsSound && !uk.facts.lacksQuorum() {
-		return m.Name != uk.status.Primary && (!uk.facts.ready(m) || len(uk.awaitedInsteadOf(m)) == 0 || uk.othersAcknowledge(m))
+		return m.Name != uk.status.Primary && (!uk.facts.ready(m) || uk.othersStandIn(m) || uk.othersAcknowledge(m))
 	}
 	if m.Name == uk.status.Primary && !uk.isLastToRemount() {
 		return false

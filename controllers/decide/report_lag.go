@@ -5,26 +5,78 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// What follows from replicas that lag: writers wait, and the primary must not be evicted.
+// What follows from replicas that lag: writers wait, and so does a drain.
 
-// blocksEvictions returns status.evictionsBlocked. An evicted primary has seconds to hand over, and replicas that lag by
-// instance.LagsAfter may need longer. The block lasts until the lag has halved, or a planned move has ended.
-//
-// One budget covers all instances. So there is no block while only a replica's node is being drained, or that drain would wait
-// for as long as the replicas lag.
-func (rp report) blocksEvictions() bool {
-	if !rp.facts.primaryActs() || rp.primary.View.Status.Recency == nil {
-		return false
+// laggingReplicas names the replicas that lack writes of instance.LagsAfter ago. They stay listed until their lag has halved.
+func (rp report) laggingReplicas() (names []string) {
+	primary, limit := rp.primary.View.Status, instance.LagsAfter
+	was := meta.FindStatusCondition(rp.status.Conditions, v1alpha1.ConditionReplicationHealthy)
+	if was != nil && (was.Reason == v1alpha1.ReasonReplicasLag || was.Reason == v1alpha1.ReasonLinkTooSlow) {
+		limit /= 2
 	}
-	drainsOnlyReplicas := !rp.primary.Pod.NodeCordoned && slices.ContainsFunc(rp.obs.Members, func(m Member) bool {
-		return m.Pod.NodeCordoned
-	})
-	recency := rp.primary.View.Status.Recency
-	stillLags := 2*recency.UnreplicatedMillis >= instance.LagsAfter.Milliseconds() || rp.facts.catchingUp() != ""
-	return !drainsOnlyReplicas && (recency.ReplicasLag() || (rp.status.EvictionsBlocked && stillLags))
+	allLag := primary.Recency != nil && primary.Recency.UnreplicatedMillis >= limit.Milliseconds()
+	for _, m := range rp.obs.Members {
+		if !m.Wanted || m.Name == rp.status.Primary || !rp.facts.ready(m) {
+			continue
+		}
+		lags := slices.ContainsFunc(primary.Replicas, func(r instance.Replica) bool {
+			return r.InstanceID == m.View.Status.InstanceID && r.LagMillis >= limit.Milliseconds()
+		})
+		if lags || (allLag && !primary.Pacing.PerReplica) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// replicasLagUnpaced reports whether all replicas are too far behind for a switchover, and the primary cannot help them.
+func (rp report) replicasLagUnpaced() bool {
+	return !rp.primary.View.Status.Pacing.Supported && slices.ContainsFunc(rp.obs.Members, rp.facts.canSucceed)
+}
+
+// drainable returns the condition Drainable, for an instance on a cordoned node that cannot be spared.
+func (rp report) drainable(held Member) metav1.Condition {
+	why := "there is no settled primary; the condition PrimaryAvailable says why"
+	if rp.facts.primaryActs() && rp.status.Failover == nil && !leaving(rp.primary) {
+		var remedies []string
+		for _, m := range redundancyOf(rp.facts).awaitedInsteadOf(held) {
+			remedies = append(remedies, rp.standInWords(m))
+		}
+		why = "too few other instances can hold the writes: " + strings.Join(remedies, "; ")
+	}
+	return condition(v1alpha1.ConditionDrainable, false, v1alpha1.ReasonInstanceNeeded,
+		"the node %s cannot be drained yet, and the eviction of %s is refused, because %s. "+
+			"To drain it anyway, which may stop writes: kubectl delete pod %s -n %s",
+		held.Pod.Node, held.Name, why, held.Name, rp.cluster.Namespace)
+}
+
+// standInWords says what a replica lacks to stand in for another instance.
+func (rp report) standInWords(m Member) string {
+	switch {
+	case m.Pod.Unschedulable != "":
+		return m.Name + " has no node, so uncordon the node of its volume or add a node"
+	case m.Pod.NodeLost:
+		return m.Name + " waits for its node " + m.Pod.Node + " to be ready"
+	case !hasLivePod(m) || leaving(m):
+		return m.Name + " has to start again"
+	case redundancyOf(rp.facts).receives(m):
+		return m.Name + " has to catch up"
+	}
+	return m.Name + " has to be a healthy, connected replica again, and status.members has its state"
+}
+
+func namesOf(members []Member) (names []string) {
+	for _, m := range members {
+		names = append(names, m.Name)
+	}
+	return names
 }
 
 // heldBackInWords says that the acting primary holds its writers back, for which replicas, and what helps.
@@ -38,7 +90,7 @@ func (rp report) heldBackInWords() string {
 			"check the network between them and the primary",
 			rp.status.Primary, names)
 	case st.Pacing.Successor != "":
-		return fmt.Sprintf("%s is throttling writes until %s has caught up and can take over", rp.status.Primary, names)
+		return fmt.Sprintf("%s is throttling writes until %s has caught up for a switchover, a drain or an update", rp.status.Primary, names)
 	}
 	return fmt.Sprintf("to meet spec.durability, %s throttles or blocks writes until these replicas catch up: %s; "+
 		"give them more bandwidth or CPU, write less, or relax spec.durability", rp.status.Primary, names)

@@ -28,6 +28,9 @@ func (rp report) answerSwitchover() *Answer {
 		return &Answer{Message: fmt.Sprintf(
 			"%s %s, and cannot become the primary before its repair; the condition ReplicasConsistent says more",
 			name, standingInWords[standingExcluded])}
+	case redundancyOf(rp.facts).wouldNotStay(m):
+		return &Answer{Message: fmt.Sprintf("the node %s of %s is cordoned or tainted, so the primary would leave it again: "+
+			"uncordon the node first", m.Pod.Node, name)}
 	case attemptsFailed && f.Failures >= handoverAttempts:
 		return &Answer{Message: fmt.Sprintf("%s could not hand over to %s in %d attempts: %v", rp.status.Primary, name, f.Failures, f.Err)}
 	}

@@ -99,7 +99,7 @@ func (uk upkeep) nextInTurn(outdated []Member) *PodDeletion {
 		return nil
 	}
 	for _, m := range outdated {
-		if (m.Name != uk.status.Primary && len(uk.awaitedInsteadOf(m)) == 0) || (uk.facts.singleInstance() && m.Claim != ClaimDeleted) {
+		if (m.Name != uk.status.Primary && uk.othersStandIn(m)) || (uk.facts.singleInstance() && m.Claim != ClaimDeleted) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteOutdated}
 		}
 	}
@@ -114,27 +114,9 @@ func (uk upkeep) rulesUntried() bool {
 	return known != nil && known.Version != "" && known.Version != uk.obs.Users.Version
 }
 
-// awaitedInsteadOf are the replicas that have to catch up before another one can go; nil when enough have. A
-// replica that has just linked lacks all that was written while it was away: writes in quorum mode would
-// wait for it, and a failover would have nobody else.
-func (uk upkeep) awaitedInsteadOf(goes Member) []string {
-	var behind []string
-	needed := max(1, uk.status.PromisedReplicas())
-	allSlow := !uk.facts.canTakeOver(goes) // and outdated: then the update may be what they need to keep up
-	for _, m := range uk.obs.Members {
-		switch {
-		case !m.Wanted || m.Name == goes.Name || m.Name == uk.status.Primary:
-		case uk.facts.canTakeOver(m):
-			needed--
-		default:
-			behind = append(behind, m.Name)
-			allSlow = allSlow && m.Pod.Outdated
-		}
-	}
-	if needed <= 0 || allSlow {
-		return nil
-	}
-	return behind
+// othersStandIn reports whether the other replicas hold the writes so well that one can go.
+func (uk upkeep) othersStandIn(goes Member) bool {
+	return len(redundancyOf(uk.facts).awaitedInsteadOf(goes)) == 0
 }
 
 // mayBeReconnecting reports whether a replica may only need a moment to link to a new primary. It may be the

@@ -35,7 +35,7 @@ func (rp report) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 	if rp.facts.primaryActs() {
 		st.StaleBelowOffset = staleToStore(st.StaleBelowOffset, rp.primary.View.Status.Recency)
 	}
-	st.EvictionsBlocked = rp.blocksEvictions()
+	st.EvictionsBlocked = redundancyOf(rp.facts).evictions().Blocked
 	st.Standby = rp.standbySeen()
 	rp.countEvictions(st.Recovery)
 	if rp.facts.movesIn() {

@@ -68,6 +68,9 @@ type Step struct {
 	Proof  Ended                   // of Attest
 	Mode   instance.CutoverMode    // of Cutover
 
+	// OnlyCatchUp is of Handover: the primary keeps its role, and only throttles its writers until the Target has caught up.
+	OnlyCatchUp bool
+
 	// Of Restore: see v1alpha1.RecoveryStatus.
 	StaleOffset *int64
 	SetsAside   bool

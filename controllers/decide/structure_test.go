@@ -16,10 +16,11 @@ import (
 var mayUse = map[string][]string{
 	"facts":      nil,
 	"dataSource": {"facts"},
-	"election":   {"facts", "dataSource"},
-	"upkeep":     {"facts", "dataSource"},
+	"redundancy": {"facts"},
+	"election":   {"facts", "dataSource", "redundancy"},
+	"upkeep":     {"facts", "dataSource", "redundancy"},
 	"wording":    {"facts", "dataSource"},
-	"report":     {"facts", "dataSource", "election", "upkeep", "wording"},
+	"report":     {"facts", "dataSource", "redundancy", "election", "upkeep", "wording"},
 }
 
 // function is a function or method of this package. receiver is empty for a function.
@@ -139,7 +140,7 @@ func TestThePartsUseEachOtherInOneDirection(t *testing.T) {
 // Whoever audits an election reads no prose, and whoever rewords a message changes no decision.
 func TestDecisionsNeitherBuildNorReadText(t *testing.T) {
 	functions, _ := parsePackage(t)
-	for _, part := range []string{"facts", "dataSource", "election", "upkeep"} {
+	for _, part := range []string{"facts", "dataSource", "redundancy", "election", "upkeep"} {
 		for _, f := range reachedFrom(part, functions) {
 			ast.Inspect(f.FuncDecl, func(node ast.Node) bool {
 				if text := textIn(node); text != "" {

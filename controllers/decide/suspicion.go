@@ -89,7 +89,10 @@ func (el election) plannedStep() (Step, bool) {
 		return step, true
 	}
 	move, wanted := el.plannedMove()
-	if !wanted || move.Target == "" {
+	if !wanted {
+		return el.catchUpStep()
+	}
+	if move.Target == "" {
 		return Step{}, false
 	}
 	return el.handover(move), true

@@ -15,8 +15,8 @@ import (
 // can be drained: a budget of one would block the drain for ever. A voter
 // that is scaled away counts until it has left: the writes may need it.
 //
-// While the primary could not hand over in time, all must stay. A budget for the primary alone is not possible, because the
-// API server answers with an error for a pod that two budgets select.
+// While the cluster cannot spare any one of its instances, all must stay. The operator then leaves one pod that can be spared
+// out of the selector.
 func DisruptionBudget(c *v1alpha1.LockstepCluster) *policyv1.PodDisruptionBudget {
 	stay := intstr.FromInt32(max(c.Spec.Instances, int32(len(c.Status.Voters)), 1) - 1)
 	if c.Status.EvictionsBlocked {

@@ -53,11 +53,12 @@ type statusSummary struct {
 	fullSyncs, partialSyncs int64
 
 	// The instance's replicas.
-	replicas, online, acking int  // how many are connected, are online, and have acknowledged an offset
-	slowLinks                int  // how many are falling behind
-	replicasStale            bool // writes have been unreplicated for too long
-	replicasLag              bool // or for so long that the primary should not be evicted
-	writersHeld              bool // writers wait for replicas
+	replicas, online, acking int   // how many are connected, are online, and have acknowledged an offset
+	slowLinks                int   // how many are falling behind
+	lagMillis                int64 // the sum of their lags up to instance.LagsAfter, which decide who may be evicted
+	replicasStale            bool  // writes have been unreplicated for too long
+	replicasLag              bool  // or for so long that the primary should not be evicted
+	writersHeld              bool  // writers wait for replicas
 
 	// The disk.
 	disk         instance.DiskVerdict
@@ -149,6 +150,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		if r.AckedOffset != nil {
 			summary.acking++
 		}
+		summary.lagMillis += min(r.LagMillis, instance.LagsAfter.Milliseconds())
 	}
 	if st.Lease != nil {
 		summary.leaseMembers, summary.leaseMillis = st.Lease.Members, st.Lease.DurationMillis

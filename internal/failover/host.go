@@ -82,6 +82,8 @@ type Kubernetes interface {
 	Origin() (*instance.Origin, error)
 	// RouteWriters begins to point the writers' Service at an instance, and does not wait.
 	RouteWriters(name string)
+	// RouteReadersFrom begins to take a replica out of the read-only Service if another one is left, and does not wait.
+	RouteReadersFrom(name string)
 	// AwaitRoute waits for the update that RouteWriters has begun, and returns the time of the Service's last change in
 	// this epoch.
 	AwaitRoute() (time.Time, error)

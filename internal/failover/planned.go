@@ -30,6 +30,7 @@ func (d Driver) handover(step decide.Step) {
 		TargetInstanceID: target.View.Status.InstanceID, TimeoutMillis: handoverPause.Milliseconds(),
 		// Three writes of the cluster's status follow the handover, and a slow API server must not turn them into errors.
 		CatchUp: true, PatienceMillis: instance.MaxPatienceMillis,
+		OnlyCatchUp: step.OnlyCatchUp, LastCopyMillis: d.lastCopyMillis(),
 	}
 	_, err := d.Order(d.Cluster.Status.Primary, request, handoverPause+RequestTimeout)
 	if err == nil {
@@ -49,6 +50,25 @@ func (d Driver) handover(step decide.Step) {
 	if failed.Failures == 1 {
 		d.Host.HandoverFailed(step, err)
 	}
+}
+
+// lastCopyMillis returns the grace period of the primary's pod if the primary's data ends with that pod, and otherwise 0.
+func (d Driver) lastCopyMillis() int64 {
+	if !d.dataGoesWithPod(d.Cluster.Status.Primary) {
+		return 0
+	}
+	return d.primary().Pod.GracePeriod.Milliseconds()
+}
+
+// oldPrimaryHoldsClients reports whether the old primary has given up its role, and still runs. Its clients then wait for the
+// successor, and get no error.
+func (d Driver) oldPrimaryHoldsClients() bool {
+	f := d.Cluster.Status.Failover
+	if f == nil {
+		return false
+	}
+	old, _ := d.Obs.Member(f.From)
+	return old.View.Open() && old.View.Status.BootID == f.FromBootID && old.View.Status.Writes == instance.WritesFenced
 }
 
 // cutover ends a migration: the primary is asked to take the origin's last writes and to stop replicating. On success, the

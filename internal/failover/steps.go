@@ -148,10 +148,17 @@ func (d Driver) fence(step decide.Step) {
 	d.times().fenced = d.Host.Now()
 }
 
-// commit stores the chosen instance as the primary. The update of the writers' Service begins first, so that the two
-// requests overlap. The early update is safe, because the instance accepts no writes before its promotion.
+// commit stores the chosen instance as the primary. After a crash the update of the writers' Service begins first, so that the
+// two requests overlap. The early update is safe, because the instance accepts no writes before its promotion. In a planned move
+// the instance's refusals would be the only errors that clients see, so the update follows the promotion.
 func (d Driver) commit(step decide.Step) error {
-	d.Host.RouteWriters(step.Choice.Name)
+	switch {
+	case !d.oldPrimaryHoldsClients():
+		d.Host.RouteWriters(step.Choice.Name)
+	case d.Cluster.Status.SyncReplicas > 0:
+		// In mode Quorum, a new primary answers no read until a replica follows it, which takes another write of the status.
+		d.Host.RouteReadersFrom(step.Choice.Name)
+	}
 	if err := d.storeStep(decide.Committed(d.Cluster, step, d.Obs, d.times().fenced, d.Host.Now())); err != nil {
 		return err
 	}
@@ -159,10 +166,12 @@ func (d Driver) commit(step decide.Step) error {
 	return nil
 }
 
-// promote tells the committed primary to take the primary role, while the writers' Service is being pointed at that
-// instance.
+// promote tells the committed primary to take the primary role. After a crash, the writers' Service is being pointed at that
+// instance meanwhile.
 func (d Driver) promote(step decide.Step) error {
-	d.Host.RouteWriters(d.Cluster.Status.Primary)
+	if !d.oldPrimaryHoldsClients() {
+		d.Host.RouteWriters(d.Cluster.Status.Primary)
+	}
 	promoteErr := d.sendPromotion(step.Epoch)
 	_, routeErr := d.Host.AwaitRoute()
 	return errors.Join(promoteErr, routeErr)
@@ -207,6 +216,8 @@ func (d Driver) promoteRequest(epoch uint64) instance.PromoteRequest {
 		Sync:        decide.FirstSyncTerms(c, d.Obs),
 		Zone:        d.primary().Pod.Zone,
 		SlotFloor:   c.SlotFloor(),
+
+		LastCopyMillis: d.lastCopyMillis(),
 	}
 }
 

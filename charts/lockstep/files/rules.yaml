@@ -118,7 +118,7 @@ groups:
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepbackupstale
   - alert: LockstepConditionFalse
     expr: |-
-      max by (namespace, cluster, condition) (lockstep_operator_cluster_condition{condition=~"BacklogSufficient|CertificateValid|ConfigApplied|LossBounded|MemoryBounded|QuorumSatisfied|StorageReady|UsersReady|BackupVerified|StandbyInSync", status="False"})
+      max by (namespace, cluster, condition) (lockstep_operator_cluster_condition{condition=~"BacklogSufficient|CertificateValid|ConfigApplied|Drainable|LossBounded|MemoryBounded|QuorumSatisfied|StorageReady|UsersReady|BackupVerified|StandbyInSync", status="False"})
       unless on (namespace, cluster) lockstep_operator_cluster_condition{reason="Hibernated"}
     for: 15m
     labels: {severity: warning}
@@ -133,6 +133,15 @@ groups:
     annotations:
       summary: "No operator manages {{ $labels.namespace }}/{{ $labels.cluster }}, so the cluster cannot fail over"
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepnooperator
+  - alert: LockstepOperatorsShareNode
+    expr: |-
+      count by (installation, node) (lockstep_operator_node_info) > 1
+      and on (installation) count by (installation) (count by (installation, node) (lockstep_operator_node_info)) == 1
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "All operator pods in {{ $labels.installation }} run on {{ $labels.node }}, so no failover would follow the loss of that node for over a minute"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepoperatorssharenode
   - alert: LockstepOperatorShortOfCPU
     expr: |-
       sum by (pod) (rate(lockstep_operator_timer_lag_seconds_sum[5m])) / sum by (pod) (rate(lockstep_operator_timer_lag_seconds_count[5m])) > 0.01

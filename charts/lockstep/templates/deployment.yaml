@@ -64,6 +64,9 @@ spec:
         - --health-address=:8081
         - --log-format={{ .Values.log.format }}
         - --log-level={{ .Values.log.level }}
+        {{- with .Values.routingDelay }}
+        - --routing-delay={{ . }}
+        {{- end }}
         {{- with .Values.namespaces }}
         - --namespaces={{ join "," . }}
         {{- end }}
@@ -81,6 +84,10 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
         - name: POD_IP
           valueFrom:
             fieldRef:

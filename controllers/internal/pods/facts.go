@@ -1,6 +1,7 @@
 package pods
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -45,6 +46,9 @@ func Facts(ctx context.Context, caches client.Reader, c *v1alpha1.LockstepCluste
 		State: podState(pod), UID: string(pod.UID), IP: pod.Status.PodIP, Node: pod.Spec.NodeName,
 		Deleting: pod.DeletionTimestamp != nil, Finalizers: pod.Finalizers, Proxied: proxied(pod),
 		MemoryLimit: desired.MemoryLimit(pod), Image: desired.Server(pod).Image,
+	}
+	if grace := cmp.Or(pod.DeletionGracePeriodSeconds, pod.Spec.TerminationGracePeriodSeconds); grace != nil {
+		p.GracePeriod = time.Duration(*grace) * time.Second
 	}
 	p.CreatedAt, p.Inherited = pod.CreationTimestamp.Time, pod.CreationTimestamp.Before(&c.CreationTimestamp)
 	p.Outdated = desired.RestartAsked(c, pod) || desired.GrowsWithNewPod(claim, pod, now)

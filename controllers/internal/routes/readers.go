@@ -1,9 +1,15 @@
 package routes
 
 import (
+	"context"
 	"time"
 
+	discoveryv1 "k8s.io/api/discovery/v1"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
 // readable are the replicas to which the readers' services lead, by their names.
@@ -37,4 +43,30 @@ func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
 	}
 	r[m.Name] = last
 	return serves || now.Sub(last.lostAt) < lostLinkKept
+}
+
+// LeadReadersFrom takes a replica out of the read-only Service, unless it is the last one there. It waits for nothing, and the next
+// Sync corrects a write that has failed.
+func (k Keeper) LeadReadersFrom(ctx context.Context, name string) {
+	var others []desired.Backend
+	for _, m := range k.Obs.Members {
+		served := k.Memory.readable[m.Name]
+		isListed := m.View.Open() && served.boot == m.View.Status.BootID && served.lostAt.IsZero()
+		if isListed && m.Name != name && m.Name != k.Proxying() && !m.Pod.Deleting && m.View.Status.Role == instance.RoleReplica {
+			others = append(others, k.backend(m, false, true))
+		}
+	}
+	backends := desired.Route(others).ReadOnly
+	if len(backends) == 0 {
+		return
+	}
+	r := &routing{to: "the replicas other than " + name, written: map[*discoveryv1.EndpointSlice]string{}}
+	writer, c := k.Writer(), k.Accepted()
+	k.Background.Go(func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), routingTimeout)
+		defer cancel()
+		if err := r.write(ctx, writer, c, desired.ReadOnlyName(c.Name), backends); err != nil {
+			log.FromContext(ctx).Info("could not lead readers away from the next primary", "error", err.Error())
+		}
+	})
 }

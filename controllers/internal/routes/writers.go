@@ -9,7 +9,9 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/controllers/internal/owned"
 )
@@ -29,7 +31,7 @@ const routingTimeout = 10 * time.Second
 
 // Lead points the writers' Service at an instance, unless that has been done or is under way. It waits for nothing.
 //
-// It is called as soon as it is clear who is going to be the primary: a change takes a while
+// After a crash it is called as soon as it is clear who is going to be the primary: a change takes a while
 // to reach all nodes. Until the promotion the instance refuses writes, which tells clients to
 // try again, while the old primary may leave them without any answer.
 func (k Keeper) Lead(ctx context.Context, name string) {
@@ -49,7 +51,7 @@ func (k Keeper) Lead(ctx context.Context, name string) {
 		defer close(r.done)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), routingTimeout)
 		defer cancel()
-		r.err = r.write(ctx, writer, c, desired.Route(backends).ReadWrite)
+		r.err = r.write(ctx, writer, c, desired.ReadWriteName(c.Name), desired.Route(backends).ReadWrite)
 		r.at = now()
 	})
 }
@@ -66,14 +68,18 @@ func (k Keeper) leadsTo() string {
 }
 
 // write applies the slices without reading them. The cluster's own Service is in the cache, so that costs no request.
-func (r *routing) write(ctx context.Context, writer owned.Writer, c *v1alpha1.LockstepCluster, backends []desired.Backend) error {
-	name := desired.ReadWriteName(c.Name)
+func (r *routing) write(
+	ctx context.Context, writer owned.Writer, c *v1alpha1.LockstepCluster, name string, backends []desired.Backend,
+) error {
 	service, err := ownService(ctx, writer, client.ObjectKey{Namespace: c.Namespace, Name: name})
 	if err != nil {
 		return err
 	}
 	var failures []error
 	for _, slice := range desired.EndpointSlices(c, name, service.IPFamilies, backends) {
+		if name != desired.ReadWriteName(c.Name) {
+			desired.HintZones(slice, service)
+		}
 		version, err := owned.Put(ctx, writer.Client, slice)
 		if err != nil {
 			failures = append(failures, fmt.Errorf("point Service %s at %s: %w", name, r.to, err))
@@ -108,23 +114,35 @@ func (k Keeper) Await() (time.Time, error) {
 	return r.at, nil
 }
 
-// longestProxying is how long an old primary may proxy its clients: three seconds, two more for the busy ones, and
-// one until it is told its successor.
-const longestProxying = 6 * time.Second
+// proxyingMargin is how long after the routing delay an old primary may still proxy its clients: two seconds for the busy ones,
+// and one until it is told its successor.
+const proxyingMargin = 3 * time.Second
 
 // Proxying is the instance that has handed the primary's role over, and may still proxy its clients to the new
 // one; empty when there is none.
 func (k Keeper) Proxying() string {
 	var name, boot string
-	var epoch int64
+	longestProxying := max(k.Obs.RoutingDelay, instance.LeastRoutingDelay) + proxyingMargin
 	if f, last := k.Cluster.Status.Failover, k.Cluster.Status.LastFailover; f != nil {
-		name, boot, epoch = f.From, f.FromBootID, f.Epoch
+		name, boot = f.From, f.FromBootID
 	} else if last != nil && k.Now().Sub(last.CompletedAt.Time) < longestProxying {
-		name, boot, epoch = last.From, last.FromBootID, last.Epoch
+		name, boot = last.From, last.FromBootID
 	}
 	m, _ := k.Obs.Member(name)
-	if y := k.Obs.Yielded; y == nil || int64(y.Epoch) != epoch-1 || !m.View.Open() || m.View.Status.BootID != boot {
+	if !k.wasPlanned() || !m.View.Open() || m.View.Status.BootID != boot {
 		return ""
 	}
 	return name
+}
+
+// wasPlanned reports whether the old primary has handed over in the present or the last change of primary. A drain may have
+// ended the operator that asked for that.
+func (k Keeper) wasPlanned() bool {
+	if y := k.Obs.Yielded; y != nil && int64(y.Epoch) == k.Cluster.Status.Epoch-1 {
+		return true
+	}
+	if f := k.Cluster.Status.Failover; f != nil {
+		return decide.IsPlanned(f.Reason)
+	}
+	return k.Cluster.Status.LastFailover != nil && decide.IsPlanned(k.Cluster.Status.LastFailover.Reason)
 }

@@ -19,8 +19,8 @@ import (
 const noProvisioner = "kubernetes.io/no-provisioner"
 
 // staticSize is the size that a claim has to request at most in order to get one of the volumes that an administrator has
-// made. Those below least do not count. The result is None unless such volumes are there to be had: a claim that waits for
-// a provisioner, for a default class or for an administrator keeps its size.
+// made. Those below least do not count. The result is None unless there is such a volume for every claim: a claim that waits for
+// a provisioner, for a default class or for an administrator keeps its size, and leaves a stray volume alone.
 func (k Keeper) staticSize(ctx context.Context, class *string, least int64) (headroom.Bound, error) {
 	volumes, err := k.staticVolumes(ctx, *cmp.Or(class, new("")))
 	if apierrors.IsForbidden(err) { // the role is from before 0.7.0
@@ -43,12 +43,12 @@ func (k Keeper) staticSize(ctx context.Context, class *string, least int64) (hea
 			sizes = append(sizes, size)
 		}
 	}
-	if len(sizes) == 0 || len(unbound) == 0 {
+	if len(unbound) == 0 || len(sizes) < len(unbound) {
 		return headroom.None, err
 	}
 	// The smallest volume bounds the cluster, so this is the largest size that every instance can still get.
 	slices.Sort(sizes)
-	return headroom.Bound{Bytes: sizes[max(len(sizes)-len(unbound), 0)]}, nil
+	return headroom.Bound{Bytes: sizes[len(sizes)-len(unbound)]}, nil
 }
 
 // staticVolumes lists the volumes of a class that suit an instance, unless the class has a provisioner.

@@ -61,7 +61,7 @@ func (c *Core) awaitCatchUp(r instance.HandoverRequest, target *link.Feed, now t
 		return &instance.Error{Code: instance.CodeHandoverTimeout, Message: fmt.Sprintf(
 			"instance %s lags, and has acknowledged nothing for %v; writes go on here", u.target, catchUpStall)}
 	case began:
-		c.logger.Noticef("Instance %s is %v behind: writers are slowed until it can take over", u.target, lag.Round(time.Millisecond))
+		c.logger.Noticef("Instance %s is %v behind: writers are slowed until it has caught up", u.target, lag.Round(time.Millisecond))
 		c.host.Changed()
 	}
 	return &instance.Error{Code: instance.CodeCatchingUp, Message: fmt.Sprintf(

@@ -37,7 +37,11 @@ func (c *Core) Handover(r instance.HandoverRequest, answer func(*instance.Error)
 		answer(err)
 		return
 	}
-	if err := c.awaitCatchUp(r, c.onlineReplica(r.TargetInstanceID), now); err != nil {
+	err := c.awaitCatchUp(r, c.onlineReplica(r.TargetInstanceID), now)
+	if err == nil && r.OnlyCatchUp {
+		err = &instance.Error{Code: instance.CodeCatchingUp, Message: fmt.Sprintf("instance %s has caught up", r.TargetInstanceID)}
+	}
+	if err != nil {
 		c.machine.Resume()
 		answer(err)
 		return

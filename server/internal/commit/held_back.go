@@ -63,7 +63,7 @@ func (c *Core) describePacing(p *instance.Pacing) {
 	if c.state != Primary {
 		return
 	}
-	*p = instance.Pacing{Supported: true, HeldBack: c.holds.lasting, HeldMillis: c.holds.reported.Milliseconds()}
+	*p = instance.Pacing{Supported: true, PerReplica: true, HeldBack: c.holds.lasting, HeldMillis: c.holds.reported.Milliseconds()}
 	if c.catchUp != nil {
 		p.Successor = c.catchUp.target
 	}

@@ -99,3 +99,15 @@ func (c *Core) describeLag(r *instance.Recency, now time.Duration) {
 	r.ReplicatedOffset, r.StaleBelowOffset = max(0, c.tickets.offset(replicated)), c.tickets.offset(stale)
 	r.UnreplicatedMillis, r.UnreplicatedIsOlder = times.ageBeyond(replicated, now).Milliseconds(), replicated < times.old.through
 }
+
+// describeReplicaLags fills in how far each replica is behind. It follows describeLag, which has recorded the newest writes.
+func (c *Core) describeReplicaLags(replicas []instance.Replica, now time.Duration) {
+	if !c.tracksLag() {
+		return
+	}
+	for i, r := range replicas {
+		if r.AckedOffset != nil {
+			replicas[i].LagMillis = c.lag.times.ageBeyond(c.tickets.of(*r.AckedOffset), now).Truncate(instance.LagStep).Milliseconds()
+		}
+	}
+}

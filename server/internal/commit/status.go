@@ -22,6 +22,7 @@ func (c *Core) Describe(st *instance.Status, now time.Duration) {
 	st.Role, st.RoleEpoch, st.Epoch, st.ObeyedEpoch = m.Role(), m.RoleEpoch(), m.Epoch(), c.fencing.obeyed
 	st.Writes, st.Intact, st.FilesIntact = m.Verdict(now), c.Intact(), c.log.claim.filesIntact
 	c.describeLag(st.Recency, now)
+	c.describeReplicaLags(st.Replicas, now)
 	c.describePacing(&st.Pacing)
 	if lease, ok := m.Lease(now); ok {
 		st.Lease = &lease

@@ -42,7 +42,7 @@ func (p *passage) dialed(socket Socket, err error) {
 	}
 	x := p.proxy
 	hello := resp.AppendCommand(nil, []byte("AUTH"), []byte(instance.ReplicationUser), []byte(x.host.InstancePassword()))
-	p.send(p.c.Identity().introduce(hello, x.until-x.host.Elapsed()))
+	p.send(p.c.Identity().introduce(hello, x.latest-x.host.Elapsed()))
 }
 
 // refuse sends a client away that cannot be passed on.

@@ -1,7 +1,7 @@
 // Package proxy carries a former primary's clients to its successor.
 //
 // A switchover is to cost clients no more than a moment. But each node of the Kubernetes cluster
-// learns by itself where the writers' Service leads now, a second or two later. So for a while the
+// learns by itself where the writers' Service leads now, up to 10 s later. So for a while the
 // old primary carries bytes between a client and the successor, where the connection has the same
 // user, database and names. Package admit says which requests begin that.
 //
@@ -54,9 +54,11 @@ type Proxy struct {
 	log   link.Logger
 	to    link.Target
 	until time.Duration // when it begins to disconnect them; 0: it passes nobody on
-	open  map[Client]*passage
-	buf   []byte // for reading what the successor sends
-	count int    // of those that were passed on since the handover
+	// latest is as far as extend moves until.
+	latest time.Duration
+	open   map[Client]*passage
+	buf    []byte // for reading what the successor sends
+	count  int    // of those that were passed on since the handover
 }
 
 const (
@@ -74,6 +76,8 @@ const (
 	// passingTold is how long before that the successor sends clients away that wait for keys. If the old primary
 	// did so, the successor could pop an element for a client that is gone.
 	passingTold = 100 * time.Millisecond
+	// passingStep is how far ahead the end of the passing is at any time.
+	passingStep = 3 * time.Second
 	// passingAhead is how many bytes of replies may wait for a client.
 	passingAhead = 1 << 20
 )
@@ -86,13 +90,26 @@ func New(host Host, log link.Logger) *Proxy {
 // Begin takes clients for a successor during d. Those of an earlier handover stay where they are:
 // whoever it led to passes them on in turn.
 func (x *Proxy) Begin(to link.Target, d time.Duration) {
-	x.to, x.until, x.buf, x.count = to, x.host.Elapsed()+d, make([]byte, link.ReadSize), 0
-	x.host.Later(d, func() {
-		if x.Active() && !x.Accepts() { // otherwise there was another handover since
-			x.host.DisconnectIdle()
-			x.windDown()
-		}
-	})
+	x.to, x.latest, x.buf, x.count = to, x.host.Elapsed()+d, make([]byte, link.ReadSize), 0
+	x.until = min(x.host.Elapsed()+passingStep, x.latest)
+	x.extend(x.latest)
+}
+
+// extend moves the end towards latest in small steps, so that a freeze ends the passing: the clients of a frozen process
+// have given up, and what they have sent must not run at the successor.
+func (x *Proxy) extend(latest time.Duration) {
+	switch now := x.host.Elapsed(); {
+	case latest != x.latest: // there was another handover since
+	case !x.Accepts():
+		x.host.DisconnectIdle()
+		x.windDown()
+	case now+passingStep < latest:
+		x.until = now + passingStep
+		x.host.Later(passingStep/8, func() { x.extend(latest) })
+	default:
+		x.until = latest
+		x.host.Later(latest-now, func() { x.extend(latest) })
+	}
 }
 
 // Retarget is called when the role has moved on, so that the first successor would refuse clients.

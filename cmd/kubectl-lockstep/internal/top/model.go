@@ -179,7 +179,7 @@ var warnsWhenFalse = []string{
 	v1alpha1.ConditionReplicasConsistent, v1alpha1.ConditionReplicationHealthy, v1alpha1.ConditionStandbyInSync,
 	v1alpha1.ConditionLossBounded, v1alpha1.ConditionStorageReady, v1alpha1.ConditionBacklogSufficient, v1alpha1.ConditionBackupCurrent,
 	v1alpha1.ConditionBackupVerified, v1alpha1.ConditionCanGrow, v1alpha1.ConditionMemoryBounded, v1alpha1.ConditionCertificateValid,
-	v1alpha1.ConditionUsersReady, v1alpha1.ConditionConfigApplied,
+	v1alpha1.ConditionUsersReady, v1alpha1.ConditionConfigApplied, v1alpha1.ConditionDrainable,
 }
 
 // needPrimary are the conditions that any outage of the primary makes false.
