@@ -60,6 +60,7 @@ jobs:
         - test-serializability
         - soak
         - test-robustness
+        - test-platforms
         - test-cgroup2
         - test-cgroup2-cluster
         - test-stranger

@@ -185,6 +185,22 @@ tests:
     eval_time: 40m
     exp_samples: [{labels: '{alertname="LockstepNoOperator",namespace="n",cluster="c"}', value: 1}]
   - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepOperatorsShareNode
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_node_info{installation="shared",node="w1",pod="a"}
+    values: 1x80
+  - series: lockstep_operator_node_info{installation="shared",node="w1",pod="b"}
+    values: 1x40 stale
+  - series: lockstep_operator_node_info{installation="shared",node="w2",pod="c"}
+    values: _x41 1x40
+  - series: lockstep_operator_node_info{installation="alone",node="w1",pod="a"}
+    values: 1x80
+  promql_expr_test:
+  - expr: count by (alertname, installation) (ALERTS{alertstate="firing"})
+    eval_time: 40m
+    exp_samples: [{labels: '{alertname="LockstepOperatorsShareNode",installation="shared"}', value: 1}]
+  - {expr: ALERTS, eval_time: 60m, exp_samples: []}
 - name: LockstepOperatorShortOfCPU
   interval: 1m
   input_series: # 250 samples a minute: 20 ms late for 40 minutes, 1 ms late, and 1 ms late with one pause of 30 s

@@ -78,7 +78,7 @@
 //	report.go           the type
 //	status.go           each instance; conditions.go: the cluster; phase.go: all conditions in one word
 //	stalled.go          what a person has to mend; stray_shard.go: a shard's data outside its set
-//	report_*.go         mode Quorum, losses, lag, disks, migrations and standbys, restores, and the answers to requests
+//	report_*.go         mode Quorum, losses, lag, drains, disks, migrations and standbys, restores, and the answers to requests
 //	access.go           passwords; certificates.go: certificates; config.go: directives and memory
 //	databases.go        the directive databases, which must leave out no database with keys
 package decide

@@ -6,13 +6,12 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// What follows from replicas that lag: writers wait, and so does a drain.
+// What follows from replicas that lag: writers wait, and a failover could lose more.
 
 // laggingReplicas names the replicas that lack writes of instance.LagsAfter ago. They stay listed until their lag has halved.
 func (rp report) laggingReplicas() (names []string) {
@@ -39,44 +38,6 @@ func (rp report) laggingReplicas() (names []string) {
 // replicasLagUnpaced reports whether all replicas are too far behind for a switchover, and the primary cannot help them.
 func (rp report) replicasLagUnpaced() bool {
 	return !rp.primary.View.Status.Pacing.Supported && slices.ContainsFunc(rp.obs.Members, rp.facts.canSucceed)
-}
-
-// drainable returns the condition Drainable, for an instance on a cordoned node that cannot be spared.
-func (rp report) drainable(held Member) metav1.Condition {
-	why := "there is no settled primary; the condition PrimaryAvailable says why"
-	if rp.facts.primaryActs() && rp.status.Failover == nil && !leaving(rp.primary) {
-		var remedies []string
-		for _, m := range redundancyOf(rp.facts).awaitedInsteadOf(held) {
-			remedies = append(remedies, rp.standInWords(m))
-		}
-		why = "too few other instances can hold the writes: " + strings.Join(remedies, "; ")
-	}
-	return condition(v1alpha1.ConditionDrainable, false, v1alpha1.ReasonInstanceNeeded,
-		"the node %s cannot be drained yet, and the eviction of %s is refused, because %s. "+
-			"To drain it anyway, which may stop writes: kubectl delete pod %s -n %s",
-		held.Pod.Node, held.Name, why, held.Name, rp.cluster.Namespace)
-}
-
-// standInWords says what a replica lacks to stand in for another instance.
-func (rp report) standInWords(m Member) string {
-	switch {
-	case m.Pod.Unschedulable != "":
-		return m.Name + " has no node, so uncordon the node of its volume or add a node"
-	case m.Pod.NodeLost:
-		return m.Name + " waits for its node " + m.Pod.Node + " to be ready"
-	case !hasLivePod(m) || leaving(m):
-		return m.Name + " has to start again"
-	case redundancyOf(rp.facts).receives(m):
-		return m.Name + " has to catch up"
-	}
-	return m.Name + " has to be a healthy, connected replica again, and status.members has its state"
-}
-
-func namesOf(members []Member) (names []string) {
-	for _, m := range members {
-		names = append(names, m.Name)
-	}
-	return names
 }
 
 // heldBackInWords says that the acting primary holds its writers back, for which replicas, and what helps.

@@ -6,11 +6,9 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
 // laggingCluster has both replicas 20 s and 20 MiB behind.
@@ -29,56 +27,14 @@ func catchingUpSince(d time.Duration, target string) *FailedHandover {
 	return &FailedHandover{At: ago(d), Target: target, Err: &instance.Error{Code: instance.CodeCatchingUp}}
 }
 
-func TestEvictionsAreBlockedWhileThePrimaryCouldNotHandOver(t *testing.T) {
-	for _, tt := range []struct {
-		name      string
-		lagMillis int64
-		before    bool
-		change    func(*Observation)
-		want      bool
-	}{
-		{"a short lag", 1999, false, nil, false},
-		{"a long lag", 2000, false, nil, true},
-		{"the block lasts until the lag has halved", 1000, true, nil, true},
-		{"and then ends", 999, true, nil, false},
-		{"unless a move is about to end", 600, true, func(o *Observation) { o.Handover = catchingUpSince(0, "demo-2") }, true},
-		{"not one that has lapsed", 600, true, func(o *Observation) { o.Handover = catchingUpSince(catchUpKept, "demo-2") }, false},
-		{"a replica's drain is not held up", 5000, true, func(o *Observation) { o.Members[1].Pod.NodeCordoned = true }, false},
-		{"but that of all nodes is", 5000, false, func(o *Observation) {
-			o.Members[0].Pod.NodeCordoned, o.Members[1].Pod.NodeCordoned = true, true
-		}, true},
-	} {
-		c, o := laggingCluster()
-		c.Status.EvictionsBlocked, o.Members[0].View.Status.Recency.UnreplicatedMillis = tt.before, tt.lagMillis
-		if tt.change != nil {
-			tt.change(&o)
-		}
-		c = Reported(c, o, Decision{}, nil, testNow)
-		if blocked := desired.DisruptionBudget(c).Spec.MinAvailable.IntVal == 3; blocked != tt.want {
-			t.Errorf("%s: the budget blocks evictions: %t", tt.name, blocked)
-		}
-	}
-}
-
 func TestAPlannedMoveBeginsWhileReplicasLag(t *testing.T) {
 	type cluster = *v1alpha1.LockstepCluster
-	drain := func(c cluster, o *Observation) { c.Status.EvictionsBlocked, o.Members[0].Pod.NodeCordoned = true, true }
-	drainAllAfter := func(lastMove time.Duration) func(cluster, *Observation) {
-		return func(c cluster, o *Observation) {
-			drain(c, o)
-			o.Members[1].Pod.NodeCordoned, o.Members[2].Pod.NodeCordoned = true, true
-			movedAt := metav1.NewMicroTime(ago(lastMove))
-			c.Status.LastFailover = &v1alpha1.FailoverReport{Reason: v1alpha1.FailoverNodeDrain, CompletedAt: movedAt}
-		}
-	}
+	drain := func(_ cluster, o *Observation) { o.Members[0].Pod.NodeCordoned = true }
 	for _, tt := range []electionCase{
 		{"a switchover", annotated(v1alpha1.AnnotationSwitchover, "demo-3"), "demo-3"},
 		{"a deleted pod", func(_ cluster, o *Observation) { o.Members[0].Pod.Deleting = true }, "demo-2"},
-		{"a drain that the budget holds up", drain, "demo-2"},
-		{"not a cordon alone", func(_ cluster, o *Observation) { o.Members[0].Pod.NodeCordoned = true }, ""},
+		{"a cordon", drain, "demo-2"},
 		{"not the lag alone", func(c cluster, _ *Observation) { c.Status.EvictionsBlocked = true }, ""},
-		{"to another cordoned node", drainAllAfter(drainRest), "demo-2"},
-		{"but not round in circles", drainAllAfter(drainRest - time.Second), ""},
 		{"not with a server that cannot slow its writers", func(c cluster, o *Observation) {
 			drain(c, o)
 			o.Members[0].View.Status.Pacing.Supported = false

@@ -68,7 +68,11 @@ place_up() {
 		;;
 	esac
 	make_namespace yes
-	install_operator
+	if [[ $CLUSTER == current ]]; then
+		install_operator
+	else
+		install_operator --set-string routingDelay=3s # the Services of a throwaway Kubernetes are quick
+	fi
 }
 
 # name_other_places names the Kubernetes that may be here already, with the command

@@ -75,6 +75,10 @@ var table = []run{
 		target: "test-robustness", minutes: 180, needs: needs(root), areas: after(server, operator, disks, nodeTests),
 		settings: "SEED RESULTS SIDE_BY_SIDE",
 	},
+	{
+		target: "test-platforms", minutes: 300, needs: needs(root), areas: after(server, operator, nodeTests),
+		settings: "SEED RESULTS SIDE_BY_SIDE",
+	},
 	{target: "test-cgroup2", minutes: 15, needs: needs(root, amd64), areas: after(sizing, cgroups), settings: "POD_MIB LIMIT EMULATE"},
 	{target: "test-cgroup2-cluster", minutes: 45, needs: needs(root, amd64), areas: after(cgroups), settings: "LIMIT EMULATE"},
 	{target: "test-stranger", minutes: 40, needs: needs(root), areas: after(demo), settings: "WARM"},

@@ -152,3 +152,22 @@ func TestSizingGoesOnWhileAReplicasZoneIsOut(t *testing.T) {
 	g.mustBeIn(c)
 	c.mustBeUnharmed()
 }
+
+// One volume of 1Gi made all three claims request 1Gi for good, and the first one took that volume.
+func TestSizingLeavesAStrayVolumeAlone(t *testing.T) {
+	skipWithoutSizing(t)
+	const isDefault = "storageclass.kubernetes.io/is-default-class"
+	succeed(t, kubectl("annotate", "--overwrite", "storageclass", "standard", isDefault+"=false"))
+	restoreDefault := func() { succeed(t, kubectl("annotate", "--overwrite", "storageclass", "standard", isDefault+"=true")) }
+	t.Cleanup(restoreDefault)
+	succeed(t, apply("{apiVersion: v1, kind: PersistentVolume, metadata: {name: e2e-stray}, "+
+		"spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /none}}}"))
+	t.Cleanup(func() { succeed(t, kubectl("delete", "--wait=false", "pv", "e2e-stray")) })
+	succeed(t, kubectl("wait", "--for", "jsonpath={.status.phase}=Available", "pv/e2e-stray"))
+
+	c := newPendingCluster(t, "stray", asInTheREADME(t))
+	c.schedulerSays(c.name + "-3")
+	c.waitClaims("3 of [9Gi Pending]")
+	restoreDefault()
+	c.waitClaims("3 of [9Gi Bound]")
+}

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"flag"
+	"slices"
 	"testing"
 	"time"
 )
@@ -14,12 +15,37 @@ var drainSeeds = flag.Int("drain-seeds", 8, "how many seeds to run with planned 
 // evictWhenAllowed is kubectl drain: it cordons the node, and asks for the eviction until the disruption budget allows it.
 func (w *world) evictWhenAllowed(s *server) {
 	s.cordoned = true
-	if w.api.cluster.Status.EvictionsBlocked {
+	if !w.mayEvict(s) {
 		w.after(5*time.Second, func() { w.evictWhenAllowed(s) })
 		return
 	}
 	w.say("%s is evicted", s.name)
+	w.checkEviction(s)
 	s.deletePod()
+}
+
+// mayEvict is the eviction API, which counts the pods that Kubernetes calls ready. Those on a node that has just died are among them.
+func (w *world) mayEvict(goes *server) bool {
+	if w.budget.Blocked {
+		return w.budget.Except == goes.name
+	}
+	return !slices.ContainsFunc(w.servers[:w.api.cluster.Spec.Instances], func(s *server) bool {
+		isReady := s.nodeDown || s == w.clients.primary || s.linked()
+		return s != goes && (!s.hasPod || s.deleting || !isReady)
+	})
+}
+
+// checkEviction fails if the instances that stay lack a primary, or a replica that writes or a failover need.
+func (w *world) checkEviction(goes *server) {
+	instances, stay := int(w.api.cluster.Spec.Instances), 0
+	for _, s := range w.servers[:instances] {
+		if s != goes && s.alive && !s.deleting && (s == w.clients.primary || s.linked()) {
+			stay++
+		}
+	}
+	if needed := min(1+max(1, w.api.cluster.Status.PromisedReplicas()), instances-1); goes.alive && stay < needed {
+		w.fail("G9: %s is evicted, although only %d instances stay, and %d have to", goes.name, stay, needed)
+	}
 }
 
 // moveWhileReplicasLag plays a seed.
@@ -46,6 +72,9 @@ func (w *world) moveLaggingPrimary() {
 	}
 	lag := 6*time.Second + w.upTo(24*time.Second)
 	w.run(w.now + lag)
+	if w.clients.epoch != epoch {
+		return // G17 has replaced a primary that no replica reached, before anybody could ask for a move
+	}
 	w.unschedulable[primary] = true
 	mustEnd := !cutOff
 	switch w.rng.IntN(3) {

@@ -54,6 +54,12 @@ var plantedFaults = []plantedFault{
 	{"G9", "hasty-handover", "a primary hands over before the target has every write", inAsync, 1},
 	{"G9", "drain-as-crash", "a primary that has shut down with more data is awaited only for a time", moveWhileReplicasLag, 1},
 	{"G9", "writers-unpaced", "writers are not slowed for a successor that lags", moveWhileReplicasLag, 3},
+	{"G9", "budget-counts-pods", "the budget leaves it to Kubernetes to count the ready pods", upgradedPool, 1},
+	{"G9", "lag-holds-drain", "writers are not slowed for the replica that a drain waits for", upgradedPool, 1},
+	{"G9", "cordon-ignored", "the primary stays on a cordoned node", spotNotice, 1},
+	{"G9", "any-other-node", "the primary also moves from one cordoned node to another", upgradedPool, 1},
+	{"G9", "crowd-ignored", "the primary stays on a node with a majority", sharedNode, 1},
+	{"G9", "last-copy-untold", "a primary without a volume is not told so", deletedWithoutVolume, 1},
 	{"G10", "outsider-told", "an instance with foreign data is sent requests that name the epoch", foreignVolume, 1},
 	{"G10", "unheard-fenced", "a new pod is fenced before it has said what its volume holds", foreignVolume, 146},
 	{"G10", "outsider-as-primary", "foreign data in the primary's place is taken for a part of the primary's", foreignVolume, 57},
@@ -191,6 +197,18 @@ var faultPlantings = map[string][][2]string{
 	"controllers/decide/handover.go": {
 		{`!el.addressMayBeCached() && !el.facts.disputed()`,
 			`!el.addressMayBeCached() && (!el.facts.disputed() || planted("update-in-dispute"))`},
+	},
+	"controllers/decide/redundancy.go": {
+		{`if !blocked`, `$ || planted("budget-counts-pods")`},
+	},
+	"controllers/decide/placement.go": {
+		{`if lacking == 0 ||`, `$ planted("lag-holds-drain") ||`},
+		{`leavesCordon := el.primary.Pod.NodeCordoned`, `$ && !planted("cordon-ignored")`},
+		{`isSound && !m.Pod.NodeCordoned`, `isSound && (!m.Pod.NodeCordoned || planted("any-other-node"))`},
+		{`if wasChosen ||`, `$ planted("crowd-ignored") ||`},
+	},
+	"internal/failover/planned.go": {
+		{`if !d.dataGoesWithPod(d.Cluster.Status.Primary)`, `$ || planted("last-copy-untold")`},
 	},
 	"controllers/decide/weigh.go": {
 		{`case h.answered && w.isAhead(h):`, `case h.ahead == gapAheadButExcluded && planted("excluded-holder"): continue; $`},

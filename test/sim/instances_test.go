@@ -257,6 +257,7 @@ func (s *server) serve(request failover.Request, answer func(*instance.Error)) {
 	case instance.FenceRequest:
 		s.fence(r, answer)
 	case instance.PromoteRequest:
+		s.lastCopyFor = time.Duration(r.LastCopyMillis) * time.Millisecond
 		answer(s.promote(r))
 	case instance.FollowRequest:
 		answer(s.follow(r))

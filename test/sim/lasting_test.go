@@ -165,6 +165,9 @@ func (w *world) truth() oracle.State {
 	}
 	_, switchesOver := c.Annotations[v1alpha1.AnnotationSwitchover]
 	state.Moves = switchesOver || primary.image != c.Spec.Image
+	if c.Spec.Storage.Ephemeral {
+		state.HandOn = gracePeriod
+	}
 	if c.Spec.Durability.NeedsReplicas() {
 		state.MinSync = int(c.Spec.Instances) / 2
 	}

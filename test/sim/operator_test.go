@@ -129,14 +129,15 @@ func (o *operator) reconcile() {
 		o.dropAnnotation(v1alpha1.AnnotationResync)
 	}
 	if o.world.mutation.drains {
-		o.storeEvictionsBlocked()
+		o.applyBudget()
 	}
 	o.report = o.State
 }
 
-// storeEvictionsBlocked is the part of the report on which the disruption budget rests.
-func (o *operator) storeEvictionsBlocked() {
-	blocked := decide.Reported(o.Cluster, o.Obs, o.Decision, nil, o.Now()).Status.EvictionsBlocked
+// applyBudget writes the disruption budget, and the part of the status on which the next budget depends.
+func (o *operator) applyBudget() {
+	o.world.budget = decide.AllowedEvictions(o.Cluster, o.Obs, o.Now())
+	blocked := o.world.budget.Blocked
 	if blocked != o.Cluster.Status.EvictionsBlocked {
 		next := o.Cluster.DeepCopy()
 		next.Status.EvictionsBlocked = blocked

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -24,6 +25,9 @@ type pod struct {
 	ended    []string // the containers of the present one whose end the kubelet has reported
 	container
 
+	// lastCopyFor is what its server was told: see instance.PromoteRequest.LastCopyMillis.
+	lastCopyFor time.Duration
+
 	cordoned   bool
 	nodeDown   bool
 	nodeDownAt time.Duration
@@ -34,6 +38,8 @@ const (
 	nodeGrace = time.Second
 	// shutdownTimeout is how long a primary that gets SIGTERM waits for a successor.
 	shutdownTimeout = 10 * time.Second
+	// gracePeriod is that of a pod, and exitMargin how much of it a primary without a volume leaves unused.
+	gracePeriod, exitMargin = time.Minute, 3 * time.Second
 	// lateClients is how long a replica that gets SIGTERM goes on serving.
 	lateClients = 3 * time.Second
 )
@@ -80,7 +86,7 @@ func (s *server) podFacts(c *v1alpha1.LockstepCluster) decide.Pod {
 	p := decide.Pod{
 		State: decide.PodRunning, UID: s.podUID(), Image: "lockstep" + s.image, IP: s.ip, Seed: s.seed, Deleting: s.deleting,
 		Outdated: s.image != c.Spec.Image, NodeCordoned: s.cordoned, NodeLost: s.nodeDown && s.world.now-s.nodeDownAt > nodeGrace,
-		Node: s.name,
+		Node: cmp.Or(s.world.nodeOf[s], s.name), GracePeriod: gracePeriod,
 	}
 	p.EndedContainers = s.rememberedEnds()
 	if s.seeding() {
@@ -187,7 +193,7 @@ func (s *server) deletePod() {
 		return
 	}
 	s.deleting = true
-	w, pod, deadline := s.world, s.pods, s.world.now+shutdownTimeout
+	w, pod, deadline := s.world, s.pods, s.world.now+max(shutdownTimeout, s.lastCopyFor-exitMargin)
 	s.thread().run(func() {
 		s.stopping = true
 		s.core.SetStopping(true)
@@ -198,11 +204,13 @@ func (s *server) deletePod() {
 	}
 	var await func()
 	await = func() {
-		switch leads := s.alive && s.machine.ActingPrimary(); {
+		leads := s.alive && s.machine.ActingPrimary()
+		isAlone := leads && s.machine.Verdict(s.clock()) == instance.WritesLeaseExpired && (s.lastCopyFor == 0 || !s.node.Behind())
+		switch {
 		case !s.hasPod || s.pods != pod:
 			return
 		case s.nodeDown, s.alive && (s.stopped() || w.now < servesUntil):
-		case leads && (w.now >= deadline || s.machine.Verdict(s.clock()) == instance.WritesLeaseExpired || s.status().Lease.Members < 2):
+		case leads && (w.now >= deadline || isAlone || s.status().Lease.Members < 2):
 			s.thread().run(s.core.Retire)
 		case !leads:
 			s.stop()

@@ -281,7 +281,7 @@ func (s *server) canWrite() bool {
 
 // takesWrites reports whether the product would admit a write.
 func (s *server) takesWrites() bool {
-	if !s.alive || s.stopped() || s.machine == nil {
+	if !s.alive || s.stopped() || s.machine == nil || (s.deleting && s.lastCopyFor > 0) {
 		return false
 	}
 	runs, _, _ := servertest.Admits(s.core, s.clock(), true)

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/server/config"
 )
 
@@ -40,6 +41,8 @@ type world struct {
 	times     writeTimes
 	acks      acknowledgements
 	// unschedulable are the instances whose next pod finds no node.
+	budget        decide.Evictions
+	nodeOf        map[*server]string // of those that share a node
 	unschedulable map[*server]bool
 	congested     time.Duration // until then many messages take long
 	healedAt      time.Duration // when lasting faults have ended

@@ -1,0 +1,213 @@
+package decide
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+)
+
+type poolChange = func(*v1alpha1.LockstepCluster, *Observation)
+
+// poolCluster has each instance on a node of its own, and a primary that reports the lag of each replica.
+func poolCluster(changes ...poolChange) (*v1alpha1.LockstepCluster, Observation) {
+	c, o := wellCluster()
+	primary := o.Members[0].View.Status
+	primary.Pacing, primary.Replicas = instance.Pacing{Supported: true, PerReplica: true}, nil
+	for i := range o.Members {
+		m := &o.Members[i]
+		m.Pod.Node, m.Pod.Ready, m.View.BootHeardAt = "node-"+m.Name, true, ago(time.Hour)
+		if i > 0 {
+			m.View.Status.Upstream.LastIOMillis = new(int64(0))
+			primary.Replicas = append(primary.Replicas, instance.Replica{InstanceID: m.View.Status.InstanceID, AckedOffset: primary.Offset})
+		}
+	}
+	for _, change := range changes {
+		change(c, &o)
+	}
+	return c, o
+}
+
+func lagsOf(second, third time.Duration) poolChange {
+	return func(_ *v1alpha1.LockstepCluster, o *Observation) {
+		replicas := o.Members[0].View.Status.Replicas
+		replicas[0].LagMillis, replicas[1].LagMillis = second.Milliseconds(), third.Milliseconds()
+	}
+}
+
+func cordons(ordinals ...int) poolChange {
+	return func(_ *v1alpha1.LockstepCluster, o *Observation) {
+		for _, n := range ordinals {
+			o.Members[n-1].Pod.NodeCordoned = true
+		}
+	}
+}
+
+func inModeQuorum(c *v1alpha1.LockstepCluster, _ *Observation) {
+	c.Spec.Durability.Mode, c.Status.SyncReplicas = v1alpha1.DurabilityQuorum, 1
+}
+
+func underALossBound(c *v1alpha1.LockstepCluster, _ *Observation) {
+	bound := metav1.Duration{Duration: 5 * time.Second}
+	c.Spec.Durability.MaxLoss, c.Status.LossBound = &bound, &v1alpha1.LossBound{Replicas: 1, MaxLoss: bound}
+}
+
+// thirdIsDead leaves the pod ready, as Kubernetes does for 50 s.
+func thirdIsDead(_ *v1alpha1.LockstepCluster, o *Observation) {
+	v := &o.Members[2].View
+	v.HeardAt, v.MadeAfter, v.TryingSince, v.LostAt, v.Failure = ago(20*time.Second), ago(20*time.Second), ago(time.Hour),
+		ago(19*time.Second), instance.FailureSilence
+}
+
+func thirdIsPending(_ *v1alpha1.LockstepCluster, o *Observation) {
+	o.Members[2].Pod, o.Members[2].View = Pod{State: PodPending, Unschedulable: "no node fits"}, View{}
+}
+
+func asAPair(c *v1alpha1.LockstepCluster, o *Observation) {
+	c.Spec.Instances, c.Status.Voters, o.Members = 2, c.Status.Voters[:2], o.Members[:2]
+}
+
+func wasBlocked(c *v1alpha1.LockstepCluster, _ *Observation) { c.Status.EvictionsBlocked = true }
+
+func TestAPodMayGoIfTheOthersCanHoldAllWrites(t *testing.T) {
+	const s = time.Second
+	for _, tt := range []struct {
+		name    string
+		changes []poolChange
+		spare   string // the ordinals
+		want    Evictions
+	}{
+		{"a sound cluster", nil, "123", Evictions{}},
+		{"a short lag", []poolChange{lagsOf(3*s/2, 3*s/2)}, "123", Evictions{}},
+		{"which keeps a block", []poolChange{lagsOf(s, s), wasBlocked}, "23", Evictions{true, "demo-2"}},
+		{"until it has halved", []poolChange{lagsOf(s/2, s/2), wasBlocked}, "123", Evictions{}},
+		{"a lagging primary beside a cordoned replica", []poolChange{lagsOf(9*s, 5*s), cordons(3)}, "23", Evictions{true, "demo-3"}},
+		{"one slow link", []poolChange{lagsOf(0, 9*s), underALossBound}, "3", Evictions{true, "demo-3"}},
+		{"whoever is cordoned", []poolChange{lagsOf(0, 9*s), underALossBound, cordons(1, 2)}, "3", Evictions{true, "demo-3"}},
+		{"a replica that has returned far behind", []poolChange{lagsOf(2*s, 9*s), underALossBound}, "3", Evictions{true, "demo-3"}},
+		{"links that are equally slow", []poolChange{lagsOf(2*s, 5*s/2), underALossBound, cordons(2)}, "23", Evictions{true, "demo-2"}},
+		{"half a second in mode Quorum", []poolChange{lagsOf(0, s/2), inModeQuorum}, "3", Evictions{true, "demo-3"}},
+		{"a dead node that counts as ready", []poolChange{thirdIsDead, inModeQuorum, cordons(1)}, "3", Evictions{true, "demo-3"}},
+		{"a replica without a node", []poolChange{thirdIsPending}, "3", Evictions{Blocked: true}},
+		{"a pair, although its writes will stop", []poolChange{asAPair, inModeQuorum}, "12", Evictions{}},
+		{"but not the primary of a pair that lags", []poolChange{lagsOf(5*s, 0), asAPair}, "2", Evictions{true, "demo-2"}},
+	} {
+		c, o := poolCluster(tt.changes...)
+		rd, spare := redundancyOf(newFacts(c, o, testNow)), ""
+		for _, m := range rd.obs.Members {
+			if rd.canSpare(m) {
+				spare += strings.TrimPrefix(m.Name, "demo-")
+			}
+		}
+		if got := AllowedEvictions(c, o, testNow); spare != tt.spare || got != tt.want {
+			t.Errorf("%s: the instances %q can be spared, and the budget is %+v; want %q and %+v", tt.name, spare, got, tt.spare, tt.want)
+		}
+	}
+}
+
+// With local volumes on three nodes, one node has two of five instances.
+func TestTwoOfFiveInstancesCanLeaveANode(t *testing.T) {
+	c, o := poolCluster(inModeQuorum, cordons(2))
+	c.Spec.Instances, c.Status.SyncReplicas, c.Status.Voters = 5, 2, append(c.Status.Voters, "demo-4", "demo-5")
+	fourth := o.Members[2]
+	fourth.Name, fourth.Ordinal = "demo-4", 4
+	o.Members = append(o.Members, fourth, Member{Name: "demo-5", Ordinal: 5, Wanted: true, Voter: true, Pod: Pod{State: PodPending}})
+	if got := AllowedEvictions(c, o, testNow); got != (Evictions{true, "demo-2"}) {
+		t.Errorf("the budget is %+v, want one that lets demo-2 go", got)
+	}
+}
+
+func TestARefusedDrainIsExplained(t *testing.T) {
+	c, o := poolCluster(thirdIsPending, cordons(2))
+	c = Reported(c, o, Decide(c, o, testNow), nil, testNow)
+	got := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionDrainable)
+	for _, want := range []string{"the node node-demo-2 cannot be drained", "demo-3 has no node, so uncordon", "kubectl delete pod demo-2"} {
+		if got == nil || got.Status != metav1.ConditionFalse || !strings.Contains(got.Message, want) {
+			t.Errorf("the condition is %+v, want %q", got, want)
+		}
+	}
+	_, o = poolCluster(cordons(2))
+	c = Reported(c, o, Decide(c, o, testNow), nil, testNow)
+	if got := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionDrainable); got != nil {
+		t.Errorf("the drain can go on, and the condition is %+v", got)
+	}
+}
+
+func TestThePrimaryMovesOnlyToABetterNode(t *testing.T) {
+	shares := func(_ *v1alpha1.LockstepCluster, o *Observation) { o.Members[1].Pod.Node = o.Members[0].Pod.Node }
+	after := func(reason v1alpha1.FailoverReason) poolChange {
+		return func(c *v1alpha1.LockstepCluster, _ *Observation) {
+			c.Status.LastFailover = &v1alpha1.FailoverReport{Reason: reason, From: "demo-3", CompletedAt: metav1.NewMicroTime(ago(time.Minute))}
+		}
+	}
+	failedAgo := func(d time.Duration) poolChange {
+		return func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			o.Handover = &FailedHandover{At: ago(d), Target: "demo-3", Failures: 3, Err: &instance.Error{Code: instance.CodeHandoverTimeout}}
+		}
+	}
+	outdated := func(_ *v1alpha1.LockstepCluster, o *Observation) {
+		o.Members[0].Pod.Outdated, o.Members[1].Pod.Outdated = true, true
+	}
+	const lag = 9 * time.Second
+	for _, tt := range []struct {
+		name    string
+		changes []poolChange
+		want    string
+	}{
+		{"a spot notice for two nodes", []poolChange{cordons(1, 2)}, "NodeDrain demo-3"},
+		{"also to a replica that lags", []poolChange{cordons(1, 2), lagsOf(0, lag)}, "NodeDrain demo-3"},
+		{"not to another cordoned node", []poolChange{cordons(1, 2, 3)}, ""},
+		{"nor to a dead one", []poolChange{cordons(1, 2), thirdIsDead}, ""},
+		{"nor back to a disk that has failed", []poolChange{cordons(1, 2), after(v1alpha1.FailoverStorageFailed)}, ""},
+		{"failures make it rest", []poolChange{cordons(1, 2), failedAgo(5 * time.Second)}, ""},
+		{"for a while", []poolChange{cordons(1, 2), failedAgo(6 * time.Second)}, "NodeDrain demo-3"},
+		{"a majority on its node", []poolChange{shares}, "NodeShared demo-3"},
+		{"unless a person has put it there", []poolChange{shares, after(v1alpha1.FailoverSwitchover)}, ""},
+		{"or writers would be throttled", []poolChange{shares, lagsOf(0, lag)}, ""},
+		{"lag holds up the drain of all nodes", []poolChange{cordons(1, 2, 3), lagsOf(lag, lag/2)}, "NodeDrain catch-up demo-3"},
+		{"or that of the replica that keeps up", []poolChange{cordons(2), lagsOf(0, lag)}, "NodeDrain catch-up demo-3"},
+		{"or an update", []poolChange{outdated, lagsOf(0, lag)}, "RollingUpdate catch-up demo-3"},
+		{"but not that of the one that lags", []poolChange{cordons(3), lagsOf(0, lag)}, ""},
+		{"lag alone throttles nothing", []poolChange{lagsOf(0, lag)}, ""},
+		{"no switchover to a cordoned node", []poolChange{cordons(2), annotated(v1alpha1.AnnotationSwitchover, "demo-2")}, ""},
+	} {
+		c, o := poolCluster(tt.changes...)
+		step, got := Decide(c, o, testNow).Step, ""
+		if step.Acts() {
+			got = string(step.Reason) + map[bool]string{true: " catch-up ", false: " "}[step.OnlyCatchUp] + step.Target
+		}
+		if got != tt.want {
+			t.Errorf("%s: the step is %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
+
+// The condition flapped, and was mostly true, while one replica fell megabytes behind.
+func TestOneLaggingReplicaIsReportedUntilItsLagHasHalved(t *testing.T) {
+	c, _ := poolCluster()
+	for _, step := range []struct {
+		lag      time.Duration
+		reported bool
+	}{{3 * time.Second / 2, false}, {2 * time.Second, true}, {time.Second, true}, {time.Second / 2, false}} {
+		_, o := poolCluster(lagsOf(0, step.lag))
+		c = Reported(c, o, Decision{}, nil, testNow)
+		got := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReplicationHealthy)
+		if reported := got.Reason == v1alpha1.ReasonReplicasLag && strings.Contains(got.Message, ": demo-3;"); reported != step.reported {
+			t.Errorf("with a lag of %v the condition is %+v", step.lag, got)
+		}
+	}
+}
+
+// The condition said only "pods to replace: demo-1", for as long as the links were slow.
+func TestAnUpdateSaysThatAnOldPrimaryCannotThrottle(t *testing.T) {
+	c, o := laggingCluster()
+	o.Members[0].Pod.Outdated, o.Members[0].View.Status.Pacing.Supported = true, false
+	if got := conditionOf(c, o, v1alpha1.ConditionRollingUpdate); !strings.Contains(got.Message, "cannot throttle its writers") {
+		t.Errorf("the condition is %+v", got)
+	}
+}
