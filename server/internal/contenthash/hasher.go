@@ -36,16 +36,15 @@ type Hasher struct {
 	walked, total int64 // keys, with those that have expired
 	counted       int64 // keys in the sums
 
-	work    int // of the step under way, in short elements
-	budget  int
-	scratch [32]byte // for numbers that are stored in binary
+	pass   pass
+	budget int // for pass.work
 }
 
 // Begin takes the keyspace's cut. The libraries are the sources of all function libraries. Whoever needs the cut
 // before the hasher has finished gets it, and yielded is called; the hasher is useless then. The error is
 // store.ErrCutActive.
 func Begin(keyspace *store.Keyspace, libraries [][]byte, o Options, yielded func()) (*Hasher, error) {
-	h := &Hasher{options: o, sums: Sums{salt: o.Salt}, total: int64(keyspace.Len())}
+	h := &Hasher{options: o, pass: pass{now: o.Now}, sums: Sums{salt: o.Salt}, total: int64(keyspace.Len())}
 	cut, err := keyspace.Cut(h.addWhole)
 	if err != nil {
 		return nil, err
@@ -63,7 +62,7 @@ func Begin(keyspace *store.Keyspace, libraries [][]byte, o Options, yielded func
 
 // Step does about the work of hashing n short keys or elements, and reports whether the sums are complete.
 func (h *Hasher) Step(n int) (done bool) {
-	h.work, h.budget = 0, n
+	h.pass.work, h.budget = 0, n
 	return h.cut.Step(n)
 }
 
@@ -100,14 +99,12 @@ type header struct {
 func (h *Hasher) reach(db int, e store.Entry) (key header, live bool) {
 	h.walked++
 	expireAt, _ := e.ExpireAt()
-	if h.expired(expireAt) {
+	if h.pass.expired(expireAt) {
 		return header{}, false
 	}
 	name := h.identify(db, e.Key())
 	return header{id: idOf(name), hash: join(join(name, typeTags[e.Type()]), uint64(expireAt))}, true
 }
-
-func (h *Hasher) expired(expireAt int64) bool { return expireAt != 0 && expireAt <= h.options.Now }
 
 // typeTags keep the hash independent of the numbers that package store gives its types.
 var typeTags = [...]uint64{
@@ -120,7 +117,7 @@ func (h *Hasher) finish(key header, v *value) {
 		h.counted++
 		h.sums.add(key.id, join(key.hash, v.sum))
 	}
-	if h.work > h.budget {
+	if h.pass.work > h.budget {
 		h.cut.Enough()
 	}
 }
@@ -130,7 +127,7 @@ func (h *Hasher) addWhole(db int, e store.Entry) {
 	if !live {
 		return
 	}
-	v := value{hasher: h}
+	v := value{pass: &h.pass}
 	v.addWhole(e)
 	h.finish(key, &v)
 }
@@ -138,11 +135,11 @@ func (h *Hasher) addWhole(db int, e store.Entry) {
 // addInParts implements store.Cut.Parts.
 func (h *Hasher) addInParts(db int, e store.Entry) (more func(n int) (done bool)) {
 	expireAt, _ := e.ExpireAt()
-	if !dataset.Large(e) || h.expired(expireAt) {
+	if !dataset.Large(e) || h.pass.expired(expireAt) {
 		return nil
 	}
 	key, _ := h.reach(db, e)
-	v := &value{hasher: h}
+	v := &value{pass: &h.pass}
 	addPart := v.freeze(e)
 	return func(n int) bool {
 		if !addPart(n) {

@@ -212,8 +212,8 @@ func TestLargeKeysAreHashedInShortStepsAsTheyWereAtTheCut(t *testing.T) {
 			d.do(strings.ReplaceAll(line, "#", fmt.Sprint(1+random.IntN(5000))))
 		}
 		done = h.Step(64)
-		if limit := 64 + 1 + pieceBytes/elementBytes; h.work > limit {
-			t.Fatalf("a step did the work of %d elements, want at most %d", h.work, limit)
+		if limit := 64 + 1 + pieceBytes/elementBytes; h.pass.work > limit {
+			t.Fatalf("a step did the work of %d elements, want at most %d", h.pass.work, limit)
 		}
 	}
 	if got, gotKeys, _ := h.Result(); *got != *want || gotKeys != keys || keys != 5006 {

@@ -18,7 +18,7 @@ type Value struct {
 
 // OfValue hashes a value at once. Fields that have expired by now, in Unix milliseconds, are left out.
 func OfValue(e store.Entry, now int64) Value {
-	v := value{hasher: &Hasher{options: Options{Now: now}}}
+	v := value{pass: &pass{now: now}}
 	if e.Type() != store.TypeStream {
 		v.addWhole(e)
 		return Value{Sum: v.sum, Empty: v.elements == 0}

@@ -18,10 +18,19 @@ const (
 	registersPerElement = 16
 )
 
+// pass is what the values of one pass over the data share. It has to stay small, because OfValue allocates one for each key.
+type pass struct {
+	now     int64    // in Unix milliseconds
+	work    int      // of the step under way, in short elements
+	scratch [32]byte // for numbers that are stored in binary
+}
+
+func (p *pass) expired(expireAt int64) bool { return expireAt != 0 && expireAt <= p.now }
+
 // value is the sum of the hashes of a value's elements. A sum is the same in any order, in which the elements may
 // come. Where their position matters, it is a part of their hash.
 type value struct {
-	hasher   *Hasher
+	pass     *pass
 	sum      uint64
 	elements int64
 }
@@ -32,7 +41,7 @@ func (v *value) add(hash uint64) {
 }
 
 func (v *value) hash(p []byte) uint64 {
-	v.hasher.work += 1 + len(p)/elementBytes
+	v.pass.work += 1 + len(p)/elementBytes
 	return xxh3.Hash(p)
 }
 
@@ -56,8 +65,8 @@ func (v *value) addScored(member []byte, score float64) bool {
 }
 
 func (v *value) addField(name, content []byte, expireAt int64) bool {
-	if v.hasher.expired(expireAt) {
-		v.hasher.work++
+	if v.pass.expired(expireAt) {
+		v.pass.work++
 		return true
 	}
 	v.add(join(join(v.hash(name), v.hash(content)), uint64(expireAt)))
@@ -85,7 +94,7 @@ func (v *value) addRegisters(s []byte) (added bool) {
 			sum = join(sum, estimate)
 		}
 		v.add(sum)
-		v.hasher.work += len(s)/registersPerElement + registers/registersPerElement
+		v.pass.work += len(s)/registersPerElement + registers/registersPerElement
 	}
 	return added
 }
@@ -93,7 +102,7 @@ func (v *value) addRegisters(s []byte) (added bool) {
 func (v *value) addWhole(e store.Entry) {
 	switch e.Type() {
 	case store.TypeString:
-		rest := e.StringBytes(v.hasher.scratch[:0])
+		rest := e.StringBytes(v.pass.scratch[:0])
 		if v.addRegisters(rest) {
 			return
 		}
@@ -144,10 +153,10 @@ func unorderedParts(e store.Entry, add func(store.Element)) func(n int) bool {
 
 func (v *value) listParts(list store.List) func(n int) bool {
 	return func(n int) bool {
-		end := v.hasher.work + n
+		end := v.pass.work + n
 		it := list.From(int(v.elements))
-		for ; it.Valid() && v.hasher.work < end; it.Step() {
-			v.addNext(it.Get(v.hasher.scratch[:0]))
+		for ; it.Valid() && v.pass.work < end; it.Step() {
+			v.addNext(it.Get(v.pass.scratch[:0]))
 		}
 		return !it.Valid()
 	}

@@ -220,7 +220,10 @@ func TestPeakMemoryIsThatOfOneDataSet(t *testing.T) {
 			}
 			fill(*dataMiB*9/10, *dataMiB)
 			p.signalAt(following, os.Interrupt)
+			interrupted := time.Now()
 			output := p.exits(0)
+			t.Logf("the report came %.1f s after Ctrl-C, and the whole trial used %.1f s of CPU time",
+				time.Since(interrupted).Seconds(), (p.Cmd.ProcessState.UserTime() + p.Cmd.ProcessState.SystemTime()).Seconds())
 			var report trial.Report
 			if err := json.Unmarshal([]byte(output[strings.Index(output, "{"):]), &report); err != nil {
 				t.Fatal(err)
