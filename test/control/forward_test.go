@@ -14,7 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 )
 
-// forwardingKubeconfig returns a file for an API server that also forwards ports, also to pods that have no node.
+// forwardingKubeconfig returns a file for an API server that also forwards ports and serves logs, also of pods that have no node.
 func (c *cluster) forwardingKubeconfig() string {
 	c.t.Helper()
 	file, _ := c.breakableKubeconfig()
@@ -32,6 +32,7 @@ func (c *cluster) breakableKubeconfig() (file string, cutOff func()) {
 	routes := http.NewServeMux()
 	routes.Handle("/", toAPI)
 	routes.HandleFunc("POST /api/v1/namespaces/{namespace}/pods/{pod}/portforward", c.kubelet.ForwardPort)
+	routes.HandleFunc("GET /api/v1/namespaces/{namespace}/pods/{pod}/log", c.kubelet.ServeLog)
 	server := httptest.NewServer(routes)
 	c.t.Cleanup(server.Close)
 	way := proxy.Start(c.t, server.Listener.Addr().String())

@@ -178,6 +178,7 @@ func TestOneManifestInstallsAndRecovers(t *testing.T) {
 		}
 		c.mustHold("demo-1", "round", fmt.Sprint(round))
 	}
+	c.getOneKeyBack()
 }
 
 // deleteWithItsObjects plays the garbage collector.

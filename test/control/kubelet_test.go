@@ -5,6 +5,7 @@ package control
 import (
 	"fmt"
 	"net"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -44,9 +45,16 @@ func programIn(image, command string) (string, error) {
 	return rig.Build(command)
 }
 
-// adjust puts a directory in the place of every bucket, lets tests use DEBUG, and spares old servers a directive that they may not know.
+// adjust puts a directory in the place of every bucket and an address in that of the Service for restore-keys.
+// It lets tests use DEBUG, and spares old servers a directive that they may not know.
 func (k *node) adjust(pod *corev1.Pod, cmd *exec.Cmd) {
 	for i, arg := range cmd.Args {
+		if into, found := strings.CutPrefix(arg, "--into="); found {
+			target, _ := url.Parse(into) // desired.RestoreKeysPod has made it of a url.URL
+			service, _, _ := strings.Cut(target.Host, ".")
+			target.Host, _ = stage.network.Route(k.t.Context(), pod.Namespace, service) // without an address, the program fails
+			cmd.Args[i] = "--into=" + target.String()
+		}
 		if flag, location, found := strings.Cut(arg, "=s3://"); found {
 			path, _, _ := strings.Cut(location, "?")
 			cmd.Args[i] = flag + "=file://" + filepath.Join(k.Dir, "buckets", path)

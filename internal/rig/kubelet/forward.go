@@ -17,7 +17,7 @@ import (
 func (k *Kubelet) serveAPI() *httptest.Server {
 	routes := http.NewServeMux()
 	routes.HandleFunc("/portForward/{namespace}/{pod}", k.ForwardPort)
-	routes.HandleFunc("/containerLogs/{namespace}/{pod}/{container}", k.serveLog)
+	routes.HandleFunc("/containerLogs/{namespace}/{pod}/{container}", k.ServeLog)
 	return httptest.NewTLSServer(routes)
 }
 

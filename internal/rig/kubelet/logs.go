@@ -10,8 +10,9 @@ import (
 // followEvery is how often a followed log is read again.
 const followEvery = 100 * time.Millisecond
 
-// serveLog answers a request for a container's log with all that the pod has written. Of the options it knows only "follow".
-func (k *Kubelet) serveLog(w http.ResponseWriter, r *http.Request) {
+// ServeLog answers a request for a container's log with all that the pod has written. The path has the values
+// "namespace" and "pod". Of the options it knows only "follow".
+func (k *Kubelet) ServeLog(w http.ResponseWriter, r *http.Request) {
 	pod := k.requestedPod(w, r)
 	if pod == nil {
 		return
