@@ -3,8 +3,8 @@ package server
 import (
 	"os"
 
+	"github.com/lockstep-db/lockstep/internal/cgroup"
 	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/internal/waits"
 )
@@ -57,7 +57,7 @@ func (s *Server) infoWaits(b *telemetry.Info) {
 		b.Field(prefix+"_long_usec", total.LongTime.Microseconds())
 	}
 	b.Field("lockstep_eventloop_busy_usec", (s.clock.Elapsed() - s.reactor.Idle()).Microseconds())
-	if limit := process.ContainerCPULimit(os.DirFS("/")); limit.Cores > 0 {
+	if limit := cgroup.ContainerCPULimit(os.DirFS("/")); limit.Cores > 0 {
 		b.Fraction("lockstep_cpu_limit", limit.Cores, 3)
 		b.Field("lockstep_cpu_throttled_periods_usec", limit.Throttled.Microseconds())
 	}

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/lockstep-db/lockstep/internal/cgroup"
 	"github.com/lockstep-db/lockstep/server/internal/persist"
 	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/link"
@@ -40,7 +41,7 @@ func (s *Server) snapshotOwner() *snapshot.Owner {
 		Meter: s.aof.Meter()}
 	if !s.process.Embedded {
 		o.Discarded = s.process.Heap.Discarded
-		o.CPU = snapshot.CPU{Cores: process.ContainerCPU(os.DirFS("/")), Used: process.ProcessorTime, ByThread: process.ThreadTime}
+		o.CPU = snapshot.CPU{Cores: cgroup.ContainerCPU(os.DirFS("/")), Used: process.ProcessorTime, ByThread: process.ThreadTime}
 	}
 	return o
 }

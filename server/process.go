@@ -6,6 +6,7 @@ import (
 	"os"
 	"sync/atomic"
 
+	"github.com/lockstep-db/lockstep/internal/cgroup"
 	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/internal/telemetry"
 	"github.com/lockstep-db/lockstep/server/internal/wire"
@@ -67,7 +68,7 @@ func (s *Server) followContainer() {
 	if s.process.Heap.Container == 0 {
 		return
 	}
-	if n := process.ContainerMemory(os.DirFS("/")); n > 0 {
+	if n := cgroup.ContainerMemory(os.DirFS("/")); n > 0 {
 		atomic.StoreInt64(&s.process.Heap.Container, n) // see discarded
 		s.boundHeap()
 	}

@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/internal/contenthash"
-	"github.com/lockstep-db/lockstep/server/internal/process"
 	"github.com/lockstep-db/lockstep/server/resp"
 	"github.com/lockstep-db/lockstep/server/store"
 )
@@ -123,6 +122,3 @@ type ValueHash = contenthash.Value
 // HashValue hashes the value of a key as consistency checks do: regardless of its encoding, and without the fields
 // that have expired by now, in Unix milliseconds.
 func HashValue(e store.Entry, now int64) ValueHash { return contenthash.OfValue(e, now) }
-
-// ContainerMemory is how many bytes this process may have by its control groups; 0 when they set no limit.
-func ContainerMemory() int64 { return process.ContainerMemory(os.DirFS("/")) }

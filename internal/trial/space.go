@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/lockstep-db/lockstep/server"
+	"github.com/lockstep-db/lockstep/internal/cgroup"
 )
 
 const (
@@ -39,7 +39,7 @@ func MeasureSpace(scratch string) (Space, error) {
 		Memory: leadingNumber(strings.TrimSpace(available)) << 10,
 		Disk:   int64(disk.Bavail) * disk.Bsize, DiskIsMemory: disk.Type == unix.TMPFS_MAGIC,
 	}
-	if limit := server.ContainerMemory(); limit > 0 {
+	if limit := cgroup.ContainerMemory(os.DirFS("/")); limit > 0 {
 		s.Memory = min(s.Memory, limit)
 	}
 	return s, nil

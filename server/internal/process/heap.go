@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"sync/atomic"
+
+	"github.com/lockstep-db/lockstep/internal/cgroup"
 )
 
 // The Go heap holds connections and their buffers, and little else: the data and the
@@ -40,7 +42,7 @@ func (h *Heap) tune() {
 		h.ballast = make([]byte, ballastSize)
 	}
 	if os.Getenv("GOMEMLIMIT") == "" {
-		h.Container = ContainerMemory(os.DirFS("/"))
+		h.Container = cgroup.ContainerMemory(os.DirFS("/"))
 	}
 }
 

@@ -1,4 +1,6 @@
-package process
+// Package cgroup reads what the control groups allow this process. The kernel ends a process that needs more memory,
+// and stops one that uses more CPU time until the next period begins.
+package cgroup
 
 import (
 	"io/fs"
@@ -8,9 +10,6 @@ import (
 	"strings"
 	"time"
 )
-
-// What the control groups allow this process. The kernel ends a process that needs more memory,
-// and stops one that uses more CPU time until the next period begins.
 
 // controlGroups calls look for the directory of each control group that the process is in, and for
 // those above, which limit it as well. version is that of the groups. root is the root of the file
