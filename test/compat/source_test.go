@@ -1,12 +1,14 @@
 package compat
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,16 +19,12 @@ import (
 func TestGoNames(t *testing.T) {
 	released(t, releases[0])
 	apidiff := run(t, present, "go", "tool", "-modfile=hack/tools/go.mod", "-n", "apidiff")
-	export := func(root string) string {
-		file := filepath.Join(t.TempDir(), "api")
-		run(t, root, apidiff, "-m", "-w", file, "github.com/lockstep-db/lockstep")
-		return file
-	}
-	now := export(present)
+	now := filepath.Join(t.TempDir(), "api")
+	exportAPI(t, apidiff, present, now)
 	// What had changed when fca52b6a was released can no longer be as in both. This list never grows.
 	excused := map[string][]string{"7df572e": strings.Fields(string(read(t, "testdata/changed-after-7df572e.txt")))}
 	for _, commit := range releases {
-		for line := range strings.Lines(run(t, present, apidiff, "-m", "-incompatible", export(released(t, commit)), now)) {
+		for line := range strings.Lines(run(t, present, apidiff, "-m", "-incompatible", releasedAPI(t, apidiff, commit), now)) {
 			if commit == "7df572e" && strings.Contains(line, "controllers/decide.") {
 				continue // apidiff takes an alias of another package's type for a change
 			}
@@ -38,6 +36,28 @@ func TestGoNames(t *testing.T) {
 			}
 		}
 	}
+}
+
+func exportAPI(t *testing.T, apidiff, root, file string) {
+	t.Helper()
+	run(t, root, apidiff, "-m", "-w", file, "github.com/lockstep-db/lockstep")
+}
+
+// releasedAPI returns the file with a release's API. An export checks the types of all libraries, and a release never
+// changes, so the file is kept beside the release's programs, for each build of apidiff.
+func releasedAPI(t *testing.T, apidiff, commit string) string {
+	t.Helper()
+	root := released(t, commit)
+	file := filepath.Join(root, "bin", fmt.Sprintf("api-%.8x", sha256.Sum256(read(t, apidiff))))
+	if _, err := os.Stat(file); err == nil {
+		return file
+	}
+	unfinished := fmt.Sprint(file, ".", os.Getpid())
+	exportAPI(t, apidiff, root, unfinished)
+	if err := os.Rename(unfinished, file); err != nil {
+		t.Fatal(err)
+	}
+	return file
 }
 
 var removedPackage = regexp.MustCompile(`^- package github.com/lockstep-db/lockstep/(\S+): removed`)
