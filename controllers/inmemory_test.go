@@ -8,8 +8,14 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	eventsv1 "k8s.io/api/events/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -48,7 +54,7 @@ func newSceneInMemory(t *testing.T) *scene {
 			return inner.SubResource(sub).Update(ctx, o, opts...)
 		},
 	}
-	kube := fake.NewClientBuilder().WithScheme(testScheme()).
+	kube := fake.NewClientBuilder().WithScheme(schemeOfScenes(t)).
 		WithStatusSubresource(&v1alpha1.LockstepCluster{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}).WithInterceptorFuncs(likeAnAPIServer)
 	for _, kind := range indexed {
 		kube = kube.WithIndex(kind, scope.ClusterIndex, clusterOf)
@@ -56,6 +62,18 @@ func newSceneInMemory(t *testing.T) *scene {
 	s := &scene{t: t, client: kube.Build(), world: newFakeWorld(), namespace: "test", inMemory: true}
 	s.begin()
 	return s
+}
+
+// schemeOfScenes has only the groups in use, because the client in memory indexes its whole scheme for every write.
+func schemeOfScenes(t *testing.T) *runtime.Scheme {
+	t.Helper()
+	groups := runtime.NewSchemeBuilder(v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, discoveryv1.AddToScheme,
+		eventsv1.AddToScheme, networkingv1.AddToScheme, policyv1.AddToScheme, rbacv1.AddToScheme, storagev1.AddToScheme)
+	scheme := runtime.NewScheme()
+	if err := groups.AddToScheme(scheme); err != nil {
+		t.Fatal(err)
+	}
+	return scheme
 }
 
 var crdRules = sync.OnceValues(func() (*admissiontest.Rules, error) {

@@ -94,6 +94,7 @@ func backedUp(t *testing.T, instances int32) v1alpha1.LockstepClusterSpec {
 }
 
 func TestAClusterHealsTwiceAndItsStandbyOutlivesAnEmptyStart(t *testing.T) {
+	t.Parallel()
 	east, west := newCluster(t, backedUp(t, 2)), newCluster(t, v1alpha1.LockstepClusterSpec{Instances: 1})
 	east.ready()
 	west.ready()
@@ -125,6 +126,7 @@ func TestAClusterHealsTwiceAndItsStandbyOutlivesAnEmptyStart(t *testing.T) {
 }
 
 func TestAnEphemeralClusterHealsAndKeepsItsDatabases(t *testing.T) {
+	t.Parallel()
 	spec := backedUp(t, 1)
 	spec.Storage.Ephemeral = true
 	c := newCluster(t, spec)
@@ -161,6 +163,7 @@ func TestAnEphemeralClusterHealsAndKeepsItsDatabases(t *testing.T) {
 }
 
 func TestOneManifestInstallsAndRecovers(t *testing.T) {
+	t.Parallel()
 	spec := backedUp(t, 1)
 	spec.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{
 		Archive: &v1alpha1.ArchiveSource{Source: spec.Backup.Destination, IfEmpty: v1alpha1.IfEmptyCreate},

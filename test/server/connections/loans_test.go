@@ -119,7 +119,7 @@ func TestRepliesSurviveTheMoveToAMapping(t *testing.T) {
 					c.Send(r...)
 				}
 				for n, want := range []any{stream, "OK", "QUEUED", "QUEUED", []any{list, "PONG"}, list} {
-					if got := c.Receive(); fmt.Sprint(got) != fmt.Sprint(want) {
+					if got := c.Receive(); !reflect.DeepEqual(got, want) {
 						t.Fatalf("reply %d is not what was stored", n)
 					}
 				}
