@@ -36,10 +36,12 @@ GO_TEST = "$$(hack/get-tool gotestsum)" --format-hide-empty-pkg --hide-summary s
 WITH_APISERVER = KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(hack/cluster/cluster envtest-assets)} && export KUBEBUILDER_ASSETS &&
 WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdata/cert-manager/build) && export CERT_MANAGER_ASSETS &&
 
-TEST_STAGES = test-fast test-failover
+TEST_STAGES = test-fast test-failover test-simulations
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
 MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short test-compat test-race
-CI_STAGES = $(MORE_STAGES) simulate-short build lint lint-release
+CI_STAGES = $(MORE_STAGES) build lint lint-release simulate-short
+# The simulations only compute, on clocks of their own, so they can live on what the other stages leave idle.
+STAGES = go run ./hack/stages -meanwhile 'test-simulations simulate-short'
 
 ##@ Every day
 .PHONY: help
@@ -61,18 +63,19 @@ demo-down: ## Remove what `make demo` started
 
 .PHONY: test
 test: ## Unit tests, a short simulation and a failover; needs no root
-	@go run ./hack/stages $(TEST_STAGES)
+	@$(STAGES) $(TEST_STAGES)
 
 .PHONY: test-all
 test-all: ## Also real peers, clients and Kubernetes nodes; needs root
-	@go run ./hack/stages packages peers $(TEST_STAGES) $(MORE_STAGES)
+	@$(STAGES) packages peers $(TEST_STAGES) $(MORE_STAGES)
 
 # What .ci/run does after `make test`.
 .PHONY: ci-rest
 ci-rest:
-	@go run ./hack/stages -continue -no-skips $(CI_STAGES)
+	@$(STAGES) -continue -no-skips $(CI_STAGES)
 
 # What .ci/run does meanwhile: compile for later stages, in their order. With fewer collections the compiler is faster.
+# The two tests leave the other programs of the last release, and the API of each release, in the cache of releases.
 .PHONY: ci-caches
 ci-caches: export GOGC := 400
 ci-caches:
@@ -80,6 +83,8 @@ ci-caches:
 	go build -o /dev/null ./cmd/lockstep-server
 	go -C controllers/testdata/cert-manager build -o /dev/null .
 	for commit in $(RELEASED) $(OLD_VERSION); do hack/released $$commit; done
+	for commit in $(ARCHIVING); do hack/released $$commit lockstep-archiver; done
+	go test -count=1 -pgo=off -run '^Test(Flags|GoNames)$$' ./test/compat -releases
 	CGO_ENABLED=1 go list -race -test -deps -export -f '{{""}}' $(RACE_PACKAGES)
 	GOGC=100 $(MAKE) lint lint-release
 
@@ -153,12 +158,18 @@ check: ## The inner loop: quick tests of the guarantees
 # CI runs it too: a change can shift these few seeds until one of the simulation's tests has too little to check.
 .PHONY: simulate-short
 simulate-short:
-	go test -failfast -timeout 10m ./test/sim -args $(SHORT_SIMULATION)
+	go test -failfast ./test/sim -args $(SHORT_SIMULATION)
 
 ##@ Stages of CI, some of which need root
 .PHONY: test-fast
-test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster: a few minutes
-	KUBEBUILDER_ASSETS= $(GO_TEST) -short $$(go list ./... | grep -v -e /test/interop -e /test/clients -e /test/e2e)
+test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster, without the simulations
+	KUBEBUILDER_ASSETS= $(GO_TEST) -short $$(go list ./... | grep -v -e /test/interop -e /test/clients -e /test/e2e $(SIMULATIONS:%=-e '/%$$'))
+
+SIMULATIONS = test/sim controllers/internal/sizingsim
+
+.PHONY: test-simulations
+test-simulations: ## The simulations of failover, shards and sizing, with few seeds
+	KUBEBUILDER_ASSETS= $(GO_TEST) -short $(SIMULATIONS:%=./%)
 
 .PHONY: test-failover
 test-failover: ## The operator with a real kube-apiserver and real servers, through failovers and a resync
@@ -185,16 +196,26 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 	go test -timeout 0 -run '^TestNothingPromisedIsLostInCrashes$$' ./server/log/aof -args -crashes $(CRASHES)
 	go test -timeout 0 ./test/coincidence -args -rounds $$(($(CRASHES) / 3)) -seed $$RANDOM
 
-RACE_PACKAGES = $$(go list ./server/... ./test/server/... ./internal/... ./controllers/... ./api/... | grep -v -e /server/command -e /server/dataset -e /server/store -e /server/rdb -e /server/lua)
+# The tests of these packages compute much on one goroutine, where the race detector can find nothing. It still sees
+# their code at work in the servers of other tests.
+ONE_GOROUTINE = command.* dataset store.* rdb lua script log $(addprefix internal/,compression.* contenthash expiry export keystats)
+# Package controllers takes long, so it must not begin last.
+RACE_PACKAGES = $$(go list ./controllers/... ./server/... ./test/server/... ./internal/... ./api/... | grep -v $(ONE_GOROUTINE:%=-e '/server/%$$'))
+# The random histories of the sizing simulation, which test-simulations has played.
+SKIP_HISTORIES = -skip '^TestHistories(OfASet)?$$'
 
 ##@ Stages of CI, some of which need root
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
-	KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(RACE_PACKAGES)
+	KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(SKIP_HISTORIES) $(RACE_PACKAGES)
+
+# test/control takes as long as all others together, so it begins first. CI fails if a package that needs an API server
+# is missing here, because its tests then run in no stage.
+APISERVER_PACKAGES = ./test/control ./controllers ./controllers/desired ./controllers/internal/sizingsim ./api/v1alpha1 ./charts ./test/docs
 
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd
-	$(WITH_CERT_MANAGER) $(GO_TEST) -parallel 2 ./controllers/... ./api/v1alpha1/... ./charts/... ./test/control/... ./test/docs
+	$(WITH_CERT_MANAGER) $(GO_TEST) -parallel 2 $(SKIP_HISTORIES) $(APISERVER_PACKAGES)
 
 .PHONY: test-contracts
 test-contracts: ## The simulation's store of the status, and the statuses of its histories, against a real kube-apiserver

@@ -18,6 +18,7 @@ var update = flag.Bool("update", false, "rewrite the lists in long.yaml and CONT
 var notLong = []string{
 	"test-all", "test-long", "test-quickstart", "test-manifests", // sums and parts of other targets
 	"docs", "availability-table", // generators
+	"ci-caches", // runs parts of later stages for what they leave in caches
 }
 
 func read(t *testing.T, file string) string {

@@ -1,2 +1,2 @@
 # `make test` compiles the large libraries as the embedded demo does, so it finds them in Go's cache after `make demo`.
-test-fast test-failover: export GOFLAGS += $(shell hack/quick-goflags)
+test-fast test-failover test-simulations: export GOFLAGS += $(shell hack/quick-goflags)

@@ -2,6 +2,8 @@
 
 # The newest first.
 RELEASED = 20fbb563 ca67115f d3c02946 c41b6082 104309af 3b3996ba fca52b6a
+# The releases that have lockstep-archiver.
+ARCHIVING = $(filter-out fca52b6a,$(RELEASED))
 # The releases that compress their links: one for each format of the frames.
 COMPRESSING = c41b6082 104309af
 # The last version whose servers refuse fields that they do not know, and the last without passwords.

@@ -22,7 +22,7 @@ func judge(t *testing.T, reason string, resume, noSkips bool, targets ...string)
 	if err := os.WriteFile("Makefile", []byte(makefile), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	stages, err := run(targets, resume)
+	stages, err := run(targets, nil, resume)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,5 +56,27 @@ func TestAFailedStageStopsNoOtherAndIsRemembered(t *testing.T) {
 	judge(t, "", false, false, "fail", "pass")
 	if text, passed := judge(t, "", true, false, "skip"); passed || !strings.Contains(text, "FAILED\n      p T\n  make pass") {
 		t.Errorf("passed: %v\n%s", passed, text)
+	}
+}
+
+func TestAStageThatRunsMeanwhileOverlapsAnEarlierOneAndIsJudged(t *testing.T) {
+	if _, err := exec.LookPath("make"); err != nil {
+		t.Skip(err)
+	}
+	t.Chdir(t.TempDir())
+	const makefile = `first:
+	@for i in $$(seq 3000); do test -e begun && exit; sleep 0.1; done; false
+second:
+	@touch begun; false
+`
+	if err := os.WriteFile("Makefile", []byte(makefile), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	stages, err := run([]string{"first", "second"}, []string{"second", "not-asked-for"}, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(stages) != 2 || stages[0].Failed || !stages[1].Failed {
+		t.Errorf("want the first to pass and the second to fail: %+v", stages)
 	}
 }

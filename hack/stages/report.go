@@ -111,6 +111,9 @@ func (r *report) summary(noSkips bool) (text string, passed bool) {
 		if s.Failed {
 			outcome, passed = "FAILED", false
 		}
+		if s.Meanwhile {
+			outcome += ", begun beside the stages above"
+		}
 		fmt.Fprintf(&b, "  make %-20s %8v  %s\n", s.Target, s.Took, outcome)
 		for _, test := range r.failed[s.Target] {
 			fmt.Fprintf(&b, "      %s\n", test)
