@@ -8,12 +8,13 @@ import (
 	"testing"
 )
 
+// The recipe that interrupts make stays until make ends it: make exits with 2 if the signal meets the end of a recipe.
 const fakeMakefile = `SEEDS ?= 1000
 sizes seeds flaky engine tidy:
 	@echo $@$(ONLY)$(RELEASE) >>dist/made
 	@test $@ != seeds || echo '--- SKIP: TestWithoutAPeer'
 	@test $@ != flaky || test ! -e dist/broken
-	@test $@ != flaky || test ! -e dist/interrupt || kill -TERM $$PPID
+	@test $@ != flaky || test ! -e dist/interrupt || { kill -TERM $$PPID; exec sleep 60; }
 	@test $@ != flaky || test ! -e dist/edit || echo edited >>server/a.go
 `
 
