@@ -66,11 +66,15 @@ func Decide(spec Spec, stored v1alpha1.SizeStatus, obs Observation, now time.Tim
 // data nearly fills a server's maxmemory and maxmemory is about to rise, because a primary would evict restored keys or
 // soon refuse writes. reconfiguring says that a server has yet to receive the maxmemory of the reached limit.
 func (d Decision) DelaysElection(reconfiguring bool) bool {
-	nearlyFull := slices.ContainsFunc(d.in.obs.Instances, func(i Instance) bool {
+	maxmemoryWillRise := d.Growing || reconfiguring
+	return d.ElectionWouldEvict() && maxmemoryWillRise
+}
+
+// ElectionWouldEvict reports whether the cluster is being restored, and the restored data nearly fills a server's maxmemory.
+func (d Decision) ElectionWouldEvict() bool {
+	return d.in.obs.Restoring && slices.ContainsFunc(d.in.obs.Instances, func(i Instance) bool {
 		return i.MaxMemory > 0 && needsStep(i.UsedBytes, i.MaxMemory)
 	})
-	maxmemoryWillRise := d.Growing || reconfiguring
-	return d.in.obs.Restoring && nearlyFull && maxmemoryWillRise
 }
 
 // usedBytes is the size of the cluster's data: the largest size that an instance reports, or that the primary last

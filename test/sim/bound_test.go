@@ -47,10 +47,15 @@ const noBound time.Duration = math.MaxInt64
 type promise struct {
 	epoch uint64
 	grace time.Duration
+	// exceededAt is when a write was last seen to be unsafe beyond the lower bound that the primary phases in.
+	exceededAt time.Duration
 }
 
+// settlingTime is how long a lower bound may have held in truth before the primary has to know that.
+const settlingTime = 2 * time.Second
+
 // updatePromise takes in the present terms. A primary that gets a lower bound must keep the earlier one, and the lower one
-// from when a status has called the terms settled. Only then does the cluster promise that bound.
+// from when a status has called the terms settled, or the bound has held for settlingTime, whatever the primary says.
 func (s *server) updatePromise(settled bool) {
 	terms, epoch := s.node.Sync(), s.machine.RoleEpoch()
 	asked := terms.MaxLoss
@@ -59,7 +64,7 @@ func (s *server) updatePromise(settled bool) {
 	}
 	phasesIn := epoch == s.promised.epoch && terms.MaxLoss > 0 && asked < s.promised.grace && !settled
 	if !phasesIn {
-		s.promised = promise{epoch, asked}
+		s.promised = promise{epoch, asked, s.world.now}
 	}
 }
 
@@ -70,8 +75,7 @@ func (s *server) checkGrace(write int) {
 		return
 	}
 	s.updatePromise(false)
-	grace := s.promised.grace
-	if terms.MaxLoss == 0 || grace == noBound {
+	if terms.MaxLoss == 0 {
 		return
 	}
 	safe := func(write int) bool {
@@ -81,8 +85,20 @@ func (s *server) checkGrace(write int) {
 		}
 		return holders >= terms.Replicas && (s.aof == nil || s.keeps(write, servertest.PodLoss))
 	}
-	young := sort.Search(len(s.writes), func(i int) bool { return w.now-w.times.made[s.writes[i]] < grace })
-	if young > 0 && !safe(min(write, s.writes[young-1])) {
+	youngFrom := func(age time.Duration) int {
+		return sort.Search(len(s.writes), func(i int) bool { return w.now-w.times.made[s.writes[i]] < age })
+	}
+	if terms.MaxLoss < s.promised.grace {
+		if young := youngFrom(terms.MaxLoss); young > 0 && !safe(s.writes[young-1]) {
+			s.promised.exceededAt = w.now
+		}
+		s.updatePromise(w.now-s.promised.exceededAt >= settlingTime)
+	}
+	grace := s.promised.grace
+	if grace == noBound {
+		return
+	}
+	if young := youngFrom(grace); young > 0 && !safe(min(write, s.writes[young-1])) {
 		w.fail("G13: %s acknowledged write %d while write %d was unsafe after %v", s.name, write, s.writes[young-1], grace)
 	}
 }

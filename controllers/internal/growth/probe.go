@@ -53,6 +53,9 @@ func (p *Plan) probeIsDue(now time.Time, urgent bool) bool {
 	if urgent {
 		maxAge = RetryEvery
 	}
+	if urgent && p.ElectionWouldEvict() {
+		maxAge = time.Second
+	}
 	return p.probedObjects() != p.probe.objects || now.Sub(p.probe.at) >= maxAge
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"time"
 	"strconv"
 	"sync"
 
@@ -47,7 +48,7 @@ func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper, send Sender) error
 	// An older probe may count on quota that another cluster has taken since.
 	resizesNow := slices.ContainsFunc(p.seen.Obs.Members, func(m decide.Member) bool {
 		pod := p.seen.Pods[m.Name]
-		return isResizable(m) && p.nextLimit(m, pod) > specLimit(pod) && p.seen.Refusals.Due(ToGrow(pod), k.Now())
+		return isResizable(m) && p.nextLimit(m, pod) > specLimit(pod) && p.resizeIsDue(pod, k.Now())
 	})
 	var probed error
 	if resizesNow || p.probeIsDue(k.Now(), stepDue || p.IsBlocked()) {
@@ -64,11 +65,16 @@ func (p *Plan) ResizePods(ctx context.Context, k pods.Keeper, send Sender) error
 		switch limit := p.nextLimit(m, pod); {
 		case limit == specLimit(pod):
 			p.seen.Refusals.Forget(ToGrow(pod))
-		case p.seen.Refusals.Due(ToGrow(pod), k.Now()):
+		case p.resizeIsDue(pod, k.Now()):
 			resizes = append(resizes, func() error { return p.resizePod(ctx, k.Scope, pod, limit) })
 		}
 	}
 	return errors.Join(probed, send(resizes))
+}
+
+// resizeIsDue reports whether to ask for a pod's resize now. Restored keys are not given up on the strength of an old refusal.
+func (p *Plan) resizeIsDue(pod *corev1.Pod, now time.Time) bool {
+	return p.ElectionWouldEvict() || p.seen.Refusals.Due(ToGrow(pod), now)
 }
 
 // isResizable reports whether an instance has a running pod with a memory limit.

@@ -375,7 +375,6 @@ func (r resizer) Patch(_ context.Context, object client.Object, _ client.Patch, 
 	next, i := object.(*corev1.Pod), r.instance(object.GetName())
 	from, to := specLimit(i.pod), specLimit(next)
 	if err := r.admitLimit(i.name, from, to); err != nil {
-		r.memory.resizeRefusedAt = r.now
 		return err
 	}
 	if slices.Contains(opts, client.SubResourcePatchOption(client.DryRunAll)) {

@@ -12,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/internal/growth"
 )
 
 // The first nine are those of package sizing. All are judged by what Kubernetes and the servers see, and not by the
@@ -48,8 +47,6 @@ const (
 type invariantMemory struct {
 	// shortageAt is when the API server last refused a new pod its memory.
 	shortageAt time.Time
-	// resizeRefusedAt is when it last refused a resize.
-	resizeRefusedAt time.Time
 	// resizedByUserAt is when a user last changed a limit in a way that may need new pods.
 	resizedByUserAt time.Time
 	// newPods counts the pods that were created since the last event.
@@ -173,9 +170,7 @@ func (w *world) checkLoad(i *replica) {
 
 func (w *world) checkFirstPrimary(i *replica) {
 	fitsCeiling := w.ceiling() > 0 && i.disk.data <= maxMemoryOf(w.ceiling())
-	// Nothing tells the operator that a quota was raised, before it tries again.
-	couldKnow := w.now.Sub(w.memory.resizeRefusedAt) > growth.RetryEvery+shortStep
-	if i.disk.data > i.process.maxMemory && fitsCeiling && w.nothingHinders() && couldKnow {
+	if i.disk.data > i.process.maxMemory && fitsCeiling && w.nothingHinders() {
 		w.fail(errEvicts, "maxmemory is %s", spell(i.process.maxMemory))
 	}
 }

@@ -117,11 +117,13 @@ func (s State) hasReplicas(leader Instance, usable []Instance) bool {
 	return count(usable, func(i Instance) bool { return i.Name != leader.Name && i.reaches(leader) }) >= s.MinSync
 }
 
-// oldPrimaryIsFenced is the second condition. A voter that has exited cannot acknowledge, and a usable one can be fenced.
+// oldPrimaryIsFenced is the second condition. A voter that has exited cannot acknowledge, and one that runs on a working disk
+// can be fenced, however far behind it is.
 func (s State) oldPrimaryIsFenced(usable []Instance) bool {
 	mayAcknowledge := count(s.Instances[1:], func(i Instance) bool {
 		isUsable := slices.ContainsFunc(usable, func(u Instance) bool { return u.Name == i.Name })
-		return !isUsable && i.Process != Exited
+		canBeFenced := isUsable || (i.Process == Runs && i.Disk == Works)
+		return !canBeFenced && i.Process != Exited
 	})
 	return s.Instances[0].Process != Silent || mayAcknowledge < len(s.Instances)/2
 }

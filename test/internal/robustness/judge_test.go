@@ -132,6 +132,7 @@ func TestTheJudge(t *testing.T) {
 			r.Statuses = []Status{{Phase: "Healthy", Primary: "a"}, {At: struck, Phase: "Unavailable", Primary: "a", Message: command}}
 		}), WritesReturn},
 		{"volumes that only need a new mount", story("async", 48*s, allShutDown).changed(advises), WritesReturn},
+		{"an eviction that stops the writes", story("quorum", 30*s, drained, cutOff).changed(advises), WritesReturn},
 		{"a slow switchover", story("async", 2*s, switchover), WritesReturn},
 		{"which slow Services do not excuse", story("async", 2*s, switchover, slowServices), WritesReturn},
 		{"as they do a slow failover", story("async", 11*s, killed, slowServices), ""},

@@ -41,13 +41,33 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 		state.Instances = append(state.Instances, oracle.Instance{Name: name, Has: lastWrite, Synced: lastWrite - 2*time.Second})
 	}
 	for _, f := range r.Faults {
-		inForce := f.overlaps(w.from, w.until)
-		justEnded := !inForce && f.lingers() && f.overlaps(w.from-state.PodStart, w.from)
-		state.Moves = state.Moves || (f.Planned && inForce)
-		for n, name := range names {
-			if f.strikes(name) && (inForce || justEnded) {
-				f.apply(&state, n, w, inForce)
-			}
+		if f.Effect != Drained {
+			state = f.appliedTo(state, w)
+		}
+	}
+	for _, f := range r.Faults {
+		if f.Effect != Drained {
+			continue
+		}
+		// The operator has to refuse an eviction that would stop the writes, unless the cluster can never spare an instance (G9).
+		drained := f.appliedTo(state, w)
+		stopsWrites := oracle.Owes(state).Verdict == oracle.Serve && oracle.Owes(drained).Verdict != oracle.Serve
+		state.Moves = drained.Moves
+		if !stopsWrites || len(names) <= 2 {
+			state = drained
+		}
+	}
+	return state
+}
+
+// appliedTo returns a state with the fault, if that was in force during a span or has only just ended.
+func (f Fault) appliedTo(state oracle.State, w span) oracle.State {
+	inForce := f.overlaps(w.from, w.until)
+	justEnded := !inForce && f.lingers() && f.overlaps(w.from-state.PodStart, w.from)
+	state.Moves, state.Instances = state.Moves || (f.Planned && inForce), slices.Clone(state.Instances)
+	for n, i := range state.Instances {
+		if f.strikes(i.Name) && (inForce || justEnded) {
+			f.apply(&state, n, w, inForce)
 		}
 	}
 	return state
