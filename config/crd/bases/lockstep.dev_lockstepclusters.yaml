@@ -4251,8 +4251,8 @@ spec:
                 type: integer
               evictionsBlocked:
                 description: |-
-                  evictionsBlocked is true while the replicas lag so far that the primary could not hand over in time. The
-                  disruption budget then allows no eviction. Operator state.
+                  evictionsBlocked is true while the cluster cannot spare any one of its instances, as when a replica lags or is
+                  down. The disruption budget then allows no eviction, except of one pod that can be spared. Operator state.
                 type: boolean
               failover:
                 description: |-

@@ -104,7 +104,7 @@ func TestTheJudge(t *testing.T) {
 		{"a split brain", story("async", s, killed).with(ofOldPrimary(11*s + s/10)), OnePrimary},
 
 		{"a loss in a drain", story("async", s, drained, lagging).losing(s), NoMoreLoss},
-		{"unless a person has accepted it", story("async", 5*s, drained, lagging).losing(s).changed(consents(14 * s)), ""},
+		{"unless a person has accepted it", story("async", 5*s, deleted, lagging).losing(s).changed(consents(14 * s)), ""},
 		{"a loss in mode Quorum", story("quorum", s, killed).losing(s), NoMoreLoss},
 		{"a loss within maxLoss", story("max-loss", s, killed, lagging).losing(5 * s), ""},
 		{"a loss beyond maxLoss", story("max-loss", s, killed, lagging).losing(5*s + s/5), NoMoreLoss},
@@ -132,7 +132,7 @@ func TestTheJudge(t *testing.T) {
 			r.Statuses = []Status{{Phase: "Healthy", Primary: "a"}, {At: struck, Phase: "Unavailable", Primary: "a", Message: command}}
 		}), WritesReturn},
 		{"volumes that only need a new mount", story("async", 48*s, allShutDown).changed(advises), WritesReturn},
-		{"an eviction that stops the writes", story("quorum", 30*s, drained, cutOff).changed(advises), WritesReturn},
+		{"an eviction that stops the writes", story("quorum", 30*s, drained, oneHung).changed(advises), WritesReturn},
 		{"a slow switchover", story("async", 2*s, switchover), WritesReturn},
 		{"which slow Services do not excuse", story("async", 2*s, switchover, slowServices), WritesReturn},
 		{"as they do a slow failover", story("async", 11*s, killed, slowServices), ""},
