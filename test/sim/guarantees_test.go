@@ -102,6 +102,7 @@ var plantedFaults = []plantedFault{
 	{"G17", "back-off-awaited", "writes wait for the kubelet's shorter back-offs", replicasKeepCrashing, 1},
 	{"G17", "shared-memory-goes", "a back-off is skipped at the cost of the AOF's last writes", allKeepCrashing, 1},
 	{"G17", "clock-ends-wait", "the wait for the old primary ends before the kubelet's restart", lateRestart, 1},
+	{"G17", "past-vetoes", "old bytes on a slow link count as a sign of the primary's life", inSituation("async frozen well lags"), 1},
 	{"G9", "move-forgotten", "a repeated election forgets the writes of a planned move", successorFails, 1},
 	{"G3", "silent-is-gone", "a silent replica counts as one that has exited", inAsync, 12},
 	{"G3", "new-volume-is-proof", "another volume in the primary's place counts as its exit", replacedWhileCutOff, 1},
@@ -230,6 +231,9 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/blocked_primary.go": {
 		{`if el.obs.Self.Ending ||`, `$ planted("blocked-stays") ||`},
+	},
+	"controllers/decide/veto.go": {
+		{`|| el.hearsOnlyThePast(m, silence)`, `$ && !planted("past-vetoes")`},
 	},
 	"controllers/decide/expectation.go": {
 		{`if el.startIsDue(m.Pod, lostAt)`, `$ && !planted("clock-ends-wait")`},

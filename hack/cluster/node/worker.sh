@@ -4,11 +4,21 @@
 readonly CONTAINERD_SOCKET=/run/containerd/containerd.sock
 
 start_worker() {
+	remove_old_pod_links
 	write_cni_configuration >/etc/cni/net.d/10-lockstep.conflist
 	supervise containerd run_containerd
 	supervise kubelet run_kubelet
 	supervise kube-proxy run_worker_proxy
 	[[ $NETWORK_POLICIES != enforced ]] || supervise kube-network-policies run_network_policies
+}
+
+# A pod's network namespace outlives its node's power for as long as it has a socket that cannot close, as behind a cut cable.
+# Its route would keep a new pod with the same address from getting one, and would vanish later.
+remove_old_pod_links() {
+	local link
+	for link in /sys/class/net/veth*; do
+		[[ ! -e $link ]] || ip link delete "${link##*/}" || true # it may have just gone
+	done
 }
 
 # Pods are connected point to point and routed, also between two of one node: so
