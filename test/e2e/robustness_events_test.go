@@ -82,8 +82,15 @@ func (e *episode) signalIfRunning(instance string, sig syscall.Signal) int {
 
 func (e *episode) kill(instance string) {
 	end := e.recorder.Begin(robustness.Fault{Name: instance + " is killed", Impairs: []string{instance}, Effect: robustness.Killed})
-	e.signalIfRunning(instance, syscall.SIGKILL)
+	pid := e.signalIfRunning(instance, syscall.SIGKILL)
 	end()
+	// A process cannot exit while one of its threads waits for a disk that hangs, and its sockets stay open for that long.
+	hasExited := func() bool { return pid == 0 || syscall.Kill(pid, 0) != nil }
+	go func() {
+		if !within(steadyFor, hasExited) {
+			e.beginUntil(robustness.Fault{Name: instance + " cannot exit", Silences: true}, hasExited)
+		}
+	}()
 }
 
 func (e *episode) killThrice() {
