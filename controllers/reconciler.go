@@ -191,7 +191,8 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 		Watches(&discoveryv1.EndpointSlice{}, handler.EnqueueRequestsFromMapFunc(labelledCluster)).
 		Owns(&networkingv1.NetworkPolicy{}).
 		Owns(&policyv1.PodDisruptionBudget{}).
-		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(pods.ClustersOnNode(r.Client)), builder.WithPredicates(pods.CordonChanges)).
+		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(pods.ClustersOnNode(r.Client)),
+			builder.WithPredicates(pods.CordonChanges)).
 		WatchesRawSource(source.Func(r.feed)).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: max(1, r.Workers),

@@ -22,17 +22,17 @@ var mayReadStatusAge = map[string]string{
 	"View.Heard": "released, and not called", "View.Quiet": "released, and not called", "View.SilentSince": "a plain getter",
 	"View.Open": "orders two events", "View.NotePeak": "computes a write rate",
 
-	"election.judgeHeard":         "sets the time of the next reconcile",
-	"election.awaitVerdict":       "sets the time of the next reconcile",
-	"election.judgeSilent":        "delays an election after the verdict, and dates the loss",
-	"election.veto":               "chooses between waiting for a replica and asking it",
-	"election.hearsOnlyThePast":   "orders two events",
-	"election.savedUntil":         "bounds the wait for a primary that has shut down",
-	"election.loadsUntil":         "bounds the wait for a restarted instance",
-	"facts.listenedLongEnough":    "delays a deletion after the verdict",
-	"severedFromReplica":          "orders two events",
-	"lastAck":                     "dates an acknowledgement, for the lease",
-	"dataSource.followedToTheEnd": "dates an acknowledgement, for the archive",
+	"election.judgeHeard":           "sets the time of the next reconcile",
+	"election.awaitVerdict":         "sets the time of the next reconcile",
+	"election.judgeSilent":          "delays an election after the verdict, and dates the loss",
+	"election.veto":                 "chooses between waiting for a replica and asking it",
+	"election.hearsOnlyThePastFrom": "orders two events",
+	"election.savedUntil":           "bounds the wait for a primary that has shut down",
+	"election.loadsUntil":           "bounds the wait for a restarted instance",
+	"facts.listenedLongEnough":      "delays a deletion after the verdict",
+	"severedFromReplica":            "orders two events",
+	"lastAck":                       "dates an acknowledgement, for the lease",
+	"dataSource.followedToTheEnd":   "dates an acknowledgement, for the archive",
 }
 
 func TestNoDecisionReadsAClockToJudgeLiveness(t *testing.T) {

@@ -126,7 +126,7 @@ func TestARefusedDrainIsExplained(t *testing.T) {
 	c, o := poolCluster(thirdIsPending, cordons(2))
 	c = Reported(c, o, Decide(c, o, testNow), nil, testNow)
 	got := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionDrainable)
-	for _, want := range []string{"the node node-demo-2 cannot be drained", "demo-3 has no node, so uncordon", "kubectl delete pod demo-2"} {
+	for _, want := range []string{"node-demo-2 cannot be drained", "demo-3 has no node, so uncordon", "kubectl delete pod demo-2"} {
 		if got == nil || got.Status != metav1.ConditionFalse || !strings.Contains(got.Message, want) {
 			t.Errorf("the condition is %+v, want %q", got, want)
 		}
@@ -142,12 +142,14 @@ func TestThePrimaryMovesOnlyToABetterNode(t *testing.T) {
 	shares := func(_ *v1alpha1.LockstepCluster, o *Observation) { o.Members[1].Pod.Node = o.Members[0].Pod.Node }
 	after := func(reason v1alpha1.FailoverReason) poolChange {
 		return func(c *v1alpha1.LockstepCluster, _ *Observation) {
-			c.Status.LastFailover = &v1alpha1.FailoverReport{Reason: reason, From: "demo-3", CompletedAt: metav1.NewMicroTime(ago(time.Minute))}
+			completed := metav1.NewMicroTime(ago(time.Minute))
+			c.Status.LastFailover = &v1alpha1.FailoverReport{Reason: reason, From: "demo-3", CompletedAt: completed}
 		}
 	}
 	failedAgo := func(d time.Duration) poolChange {
 		return func(_ *v1alpha1.LockstepCluster, o *Observation) {
-			o.Handover = &FailedHandover{At: ago(d), Target: "demo-3", Failures: 3, Err: &instance.Error{Code: instance.CodeHandoverTimeout}}
+			late := &instance.Error{Code: instance.CodeHandoverTimeout}
+			o.Handover = &FailedHandover{At: ago(d), Target: "demo-3", Failures: 3, Err: late}
 		}
 	}
 	outdated := func(_ *v1alpha1.LockstepCluster, o *Observation) {

@@ -51,7 +51,8 @@ func (rp report) heldBackInWords() string {
 			"check the network between them and the primary",
 			rp.status.Primary, names)
 	case st.Pacing.Successor != "":
-		return fmt.Sprintf("%s is throttling writes until %s has caught up for a switchover, a drain or an update", rp.status.Primary, names)
+		return fmt.Sprintf("%s is throttling writes until %s has caught up for a switchover, a drain or an update",
+			rp.status.Primary, names)
 	}
 	return fmt.Sprintf("to meet spec.durability, %s throttles or blocks writes until these replicas catch up: %s; "+
 		"give them more bandwidth or CPU, write less, or relax spec.durability", rp.status.Primary, names)

@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -21,11 +20,18 @@ func (el election) veto() (Step, bool) {
 	silence := max(el.silence, el.lease/2, storedLease(el.status)/2)
 	var askAgain []string
 	for _, m := range el.obs.Members {
-		if !el.canVeto(m, silence) || el.hearsOnlyThePast(m, silence) {
+		if !el.canVeto(m, silence) {
 			continue
 		}
 		quiet := time.Duration(*m.View.Status.Upstream.LastIOMillis) * time.Millisecond
-		switch until := m.View.HeardAt.Add(silence - quiet); {
+		until := m.View.HeardAt.Add(silence - quiet)
+		if pastFrom, isBehind := el.hearsOnlyThePastFrom(m, silence); isBehind && pastFrom.Before(until) {
+			if !m.View.HeardAt.Before(pastFrom) {
+				continue
+			}
+			until = pastFrom
+		}
+		switch {
 		case until.After(el.now):
 			return Step{Kind: StepWait, Why: WhyVetoed, Until: until, reason: waitVetoed{m.Name}}, true
 		case quiet+statusAge < silence:
@@ -49,16 +55,21 @@ func (el election) canVeto(m Member, silence time.Duration) bool {
 	return connected && st.RoleEpoch == el.epoch && followsAddress(st, el.primary)
 }
 
-// hearsOnlyThePast reports whether a replica is still receiving bytes that another replica had long before. The kernel of a
-// frozen primary goes on sending those, so they are no sign of life.
-func (el election) hearsOnlyThePast(lagging Member, silence time.Duration) bool {
-	return slices.ContainsFunc(el.obs.Members, func(other Member) bool {
+// hearsOnlyThePastFrom returns the time from which a replica that is still behind is receiving bytes that another replica had
+// long before. The kernel of a frozen primary goes on sending those, so they are no sign of life.
+func (el election) hearsOnlyThePastFrom(lagging Member, silence time.Duration) (from time.Time, isBehind bool) {
+	for _, other := range el.obs.Members {
 		if !el.canVeto(other, silence) {
-			return false
+			continue
 		}
 		ahead, behind := other.View.Status, lagging.View.Status
+		if ahead.Offset == nil || behind.Offset == nil || *ahead.Offset <= *behind.Offset {
+			continue
+		}
 		lastByteAt := other.View.HeardAt.Add(-time.Duration(*ahead.Upstream.LastIOMillis) * time.Millisecond)
-		isAhead := ahead.Offset != nil && behind.Offset != nil && *ahead.Offset > *behind.Offset
-		return isAhead && lagging.View.HeardAt.Sub(lastByteAt) >= silence+statusAge
-	})
+		if at := lastByteAt.Add(silence + statusAge); !isBehind || at.Before(from) {
+			from, isBehind = at, true
+		}
+	}
+	return from, isBehind
 }

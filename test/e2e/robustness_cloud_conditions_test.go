@@ -101,7 +101,9 @@ func (e *episode) hasLivePod(instance string, uid types.UID) bool {
 func (e *episode) killReplicaNode() {
 	node := e.round.second
 	replica := e.instanceOn(node)
-	fault := robustness.Fault{Name: "the node of " + replica + " is dead", Impairs: []string{replica}, Effect: robustness.Silent, Silences: true}
+	fault := robustness.Fault{
+		Name: "the node of " + replica + " is dead", Impairs: []string{replica}, Effect: robustness.Silent, Silences: true,
+	}
 	e.round.meet("before the node dies", nil)
 	e.begin(fault, func() { e.round.meet("replica's node is back", func() { setCable(e.t, node, true) }) })
 	e.round.meet("replica's node is dead", func() { setCable(e.t, node, false) })

@@ -98,7 +98,9 @@ func (e *episode) upgradeNode(node string, evicts bool) (drained bool) {
 	}
 	ctx, giveUp := context.WithTimeout(context.Background(), limit)
 	defer giveUp()
-	fault := robustness.Fault{Name: "the node " + node + " is drained", Planned: true, Impairs: e.instancesOn(node), Effect: robustness.Drained}
+	fault := robustness.Fault{
+		Name: "the node " + node + " is drained", Planned: true, Impairs: e.instancesOn(node), Effect: robustness.Drained,
+	}
 	end := e.recorder.Begin(fault)
 	defer end()
 	var operators sync.WaitGroup
@@ -127,7 +129,9 @@ func (e *episode) freezePrimaryNode() {
 		return // the condition keeps the cluster from settling
 	}
 	victim, frozen := e.victim(), []int{}
-	fault := robustness.Fault{Name: "the node of " + victim + " freezes", Impairs: []string{victim}, Effect: robustness.Silent, Silences: true}
+	fault := robustness.Fault{
+		Name: "the node of " + victim + " freezes", Impairs: []string{victim}, Effect: robustness.Silent, Silences: true,
+	}
 	e.begin(fault, func() {
 		for _, pid := range frozen {
 			_ = syscall.Kill(pid, syscall.SIGCONT) // the kubelet may have killed it by now

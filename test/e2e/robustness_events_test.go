@@ -238,8 +238,12 @@ func (e *episode) failDisk() {
 
 func (e *episode) failAllDisks() {
 	for _, instance := range append([]string{e.primary}, e.replicas...) {
+		pid, runs := findProcess(e.t, string(e.pod(instance).UID), serverProgram)
+		if !runs {
+			continue // a pod that has not started has mounted nothing
+		}
 		e.needsMount(instance)
-		e.volumeOf(instance).ShutDown()
+		e.volumeOf(instance).ShutDownAt(fmt.Sprintf("/proc/%d/root/data", pid))
 		e.volumeOf(instance).Work()
 	}
 }

@@ -233,7 +233,7 @@ var faultPlantings = map[string][][2]string{
 		{`if el.obs.Self.Ending ||`, `$ planted("blocked-stays") ||`},
 	},
 	"controllers/decide/veto.go": {
-		{`|| el.hearsOnlyThePast(m, silence)`, `$ && !planted("past-vetoes")`},
+		{`isBehind && pastFrom.Before(until)`, `$ && !planted("past-vetoes")`},
 	},
 	"controllers/decide/expectation.go": {
 		{`if el.startIsDue(m.Pod, lostAt)`, `$ && !planted("clock-ends-wait")`},

@@ -45,14 +45,14 @@ func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
 	return serves || now.Sub(last.lostAt) < lostLinkKept
 }
 
-// LeadReadersFrom takes a replica out of the read-only Service, unless it is the last one there. It waits for nothing, and the next
-// Sync corrects a write that has failed.
+// LeadReadersFrom points the read-only Service at the other replicas that have served until now, if there are any. It waits for
+// nothing, and the next Sync corrects a write that has failed.
 func (k Keeper) LeadReadersFrom(ctx context.Context, name string) {
 	var others []desired.Backend
 	for _, m := range k.Obs.Members {
 		served := k.Memory.readable[m.Name]
-		isListed := m.View.Open() && served.boot == m.View.Status.BootID && served.lostAt.IsZero()
-		if isListed && m.Name != name && m.Name != k.Proxying() && !m.Pod.Deleting && m.View.Status.Role == instance.RoleReplica {
+		hasServed := m.View.Open() && served.boot == m.View.Status.BootID && served.lostAt.IsZero()
+		if hasServed && m.Name != name && m.Name != k.Proxying() && !m.Pod.Deleting && m.View.Status.Role == instance.RoleReplica {
 			others = append(others, k.backend(m, false, true))
 		}
 	}

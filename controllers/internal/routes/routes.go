@@ -70,8 +70,8 @@ func (k Keeper) Sync(ctx context.Context) error {
 		primary := m.Name == k.Cluster.Status.Primary
 		excluded := m.View.Status != nil && k.Cluster.Status.Consistency.Excludes(m.View.Status.InstanceID)
 		closesClients := m.Name == k.Proxying() // it cannot tell readers from writers that came late
-		readable := !primary && !excluded && !closesClients && k.Memory.readable.keeps(m, slices.Contains(serving, m.Name), k.Now())
-		backends = append(backends, k.backend(m, primary, readable))
+		readable := !primary && !excluded && k.Memory.readable.keeps(m, slices.Contains(serving, m.Name), k.Now())
+		backends = append(backends, k.backend(m, primary, readable && !closesClients))
 	}
 	routes := desired.Route(backends)
 	routed, err := k.route(ctx, desired.ReadWriteName(k.Cluster.Name), routes.ReadWrite)

@@ -154,6 +154,11 @@ func (d *Disk) ShutDown() {
 	d.mu.Lock()
 	dir := d.dir
 	d.mu.Unlock()
+	d.ShutDownAt(dir)
+}
+
+// ShutDownAt is ShutDown for a file system that somebody else has mounted at dir.
+func (d *Disk) ShutDownAt(dir string) {
 	d.Fail()
 	if file, err := os.CreateTemp(dir, "journal"); err == nil { // otherwise it has shut down already
 		_ = file.Sync() // fails

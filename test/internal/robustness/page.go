@@ -72,7 +72,8 @@ func writeGrid(page *strings.Builder, title string, events []Trouble, records []
 			}
 			fmt.Fprintf(page, "| `%s` |", strings.Join(row[0].Episode.Conditions(), "+"))
 			for _, event := range events {
-				fmt.Fprintf(page, " %s |", cell(slices.DeleteFunc(slices.Clone(row), func(r *Record) bool { return r.Episode.Event != event.Name })))
+				isOther := func(r *Record) bool { return r.Episode.Event != event.Name }
+				fmt.Fprintf(page, " %s |", cell(slices.DeleteFunc(slices.Clone(row), isOther)))
 			}
 			page.WriteString("\n")
 		}

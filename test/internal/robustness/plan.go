@@ -168,7 +168,8 @@ func Plan(seed uint64, only string) ([]Episode, error) {
 			episodes = cloudEpisodes(seed)
 		}
 		if len(episodes) == 0 {
-			return nil, fmt.Errorf("ONLY=%s matches no episode: docs/reference/robustness.md lists the conditions, events and clusters", item)
+			return nil, fmt.Errorf("ONLY=%s matches no episode: docs/reference/robustness.md lists the conditions, events and clusters",
+				item)
 		}
 		for _, e := range episodes {
 			if !slices.Contains(plan, e) {
