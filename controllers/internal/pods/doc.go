@@ -6,6 +6,7 @@
 //	wanted.go    the pods that the spec asks for, to compare with
 //	create.go    creates pods, finds and adopts lost ones; delete.go: deletes one, after a dry run of its successor
 //	update.go    changes that replace no pod: metadata, resources and configuration
+//	drains.go    the disruption budget, and the one pod that it leaves out
 //
 // Whether a pod may be deleted now is decided by package failover.
 package pods
