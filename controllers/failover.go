@@ -131,15 +131,7 @@ func (h host) HasNoNode(name, uid string) (bool, error) {
 
 func (h host) Origin() (*instance.Origin, error) { return h.origin(h.ctx) }
 
-func (h host) RouteWriters(name string) { h.routes().Lead(h.ctx, name) }
-
-func (h host) RouteReadersFrom(name string) { h.routes().LeadReadersFrom(h.ctx, name) }
-
-func (h host) AwaitRoute() (time.Time, error) {
-	at, err := h.routes().Await()
-	h.Obs.Unrouted = h.memory.routes.Unrouted() // the step that follows stores the conditions
-	return at, err
-}
+func (h host) Router() failover.Router { return h.routes().Router(h.ctx) }
 
 // MayReplace keeps a pod whose successor could not be created, could not start, or might lock a user out. The volume
 // of a pod in back-off keeps the users.

@@ -13,7 +13,7 @@ import (
 // TestPassGainsNoMethods: a feature gets a package with its own state. Lower the number when one moves out.
 // The methods of host count too, because host embeds pass.
 func TestPassGainsNoMethods(t *testing.T) {
-	const most = 88
+	const most = 87
 	methods, isPass := 0, regexp.MustCompile(`^\*?(pass|host)$`)
 	inspect(t, "controllers", func(n ast.Node, _ token.Position) {
 		if f, ok := n.(*ast.FuncDecl); ok && f.Recv != nil && isPass.MatchString(types.ExprString(f.Recv.List[0].Type)) {

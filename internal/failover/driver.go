@@ -110,7 +110,7 @@ func (d Driver) Settle() error {
 		// The next primary is chosen, and only waits for the old primary's lease to expire. Updating the Service during
 		// that wait shortens the outage.
 		if step.Why == decide.WhyLeaseRunning {
-			d.Host.RouteWriters(step.Target)
+			d.Host.Router().RouteWriters(step.Target)
 		}
 		if step.Why == decide.WhyNoMajority && d.confirmPodsWithoutNode() {
 			continue

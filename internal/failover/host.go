@@ -80,13 +80,7 @@ type Kubernetes interface {
 	ReadLive() (*v1alpha1.LockstepCluster, error)
 	// Origin returns the address and the credentials of the cluster's origin, or nil if the cluster has no origin.
 	Origin() (*instance.Origin, error)
-	// RouteWriters begins to point the writers' Service at an instance, and does not wait.
-	RouteWriters(name string)
-	// RouteReadersFrom begins to take a replica out of the read-only Service if another one is left, and does not wait.
-	RouteReadersFrom(name string)
-	// AwaitRoute waits for the update that RouteWriters has begun, and returns the time of the Service's last change in
-	// this epoch.
-	AwaitRoute() (time.Time, error)
+	Router() Router
 	// HasNoNode reads an instance's pod from the API server, bypassing all caches, and reports whether the pod has that UID and no node.
 	HasNoNode(name, uid string) (bool, error)
 	// MayReplace reports whether a replacement for the pod could be created and could start.
@@ -124,4 +118,15 @@ type Reporter interface {
 	FullResync(decide.FollowOrder)
 	// Failed is called for a failure that does not fail the reconcile, because a later reconcile retries the action.
 	Failed(action string, err error)
+}
+
+// Router updates the Services during a change of primary.
+type Router interface {
+	// RouteWriters begins to point the writers' Service at an instance, and does not wait.
+	RouteWriters(name string)
+	// RouteReadersFrom begins to take a replica out of the read-only Service if another one is left, and does not wait.
+	RouteReadersFrom(name string)
+	// AwaitRoute waits for the update that RouteWriters has begun, and returns the time of the Service's last change in
+	// this epoch.
+	AwaitRoute() (time.Time, error)
 }

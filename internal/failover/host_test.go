@@ -239,6 +239,7 @@ func (s *stage) StoreStep(next *v1alpha1.LockstepCluster) error { return s.Store
 func (s *stage) ReadLive() (*v1alpha1.LockstepCluster, error)   { return s.stored, nil }
 func (s *stage) HasNoNode(string, string) (bool, error)         { return s.podHasNoNode, nil }
 func (s *stage) Origin() (*instance.Origin, error)              { return nil, nil }
+func (s *stage) Router() Router                                 { return s }
 func (s *stage) RouteReadersFrom(string)                        {}
 func (s *stage) RouteWriters(string)                            {}
 func (s *stage) AwaitRoute() (time.Time, error)                 { return s.now, nil }

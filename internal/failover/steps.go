@@ -154,10 +154,10 @@ func (d Driver) fence(step decide.Step) {
 func (d Driver) commit(step decide.Step) error {
 	switch {
 	case !d.oldPrimaryHoldsClients():
-		d.Host.RouteWriters(step.Choice.Name)
+		d.Host.Router().RouteWriters(step.Choice.Name)
 	case d.Cluster.Status.SyncReplicas > 0:
 		// In mode Quorum, a new primary answers no read until a replica follows it, which takes another write of the status.
-		d.Host.RouteReadersFrom(step.Choice.Name)
+		d.Host.Router().RouteReadersFrom(step.Choice.Name)
 	}
 	if err := d.storeStep(decide.Committed(d.Cluster, step, d.Obs, d.times().fenced, d.Host.Now())); err != nil {
 		return err
@@ -170,10 +170,10 @@ func (d Driver) commit(step decide.Step) error {
 // instance meanwhile.
 func (d Driver) promote(step decide.Step) error {
 	if !d.oldPrimaryHoldsClients() {
-		d.Host.RouteWriters(d.Cluster.Status.Primary)
+		d.Host.Router().RouteWriters(d.Cluster.Status.Primary)
 	}
 	promoteErr := d.sendPromotion(step.Epoch)
-	_, routeErr := d.Host.AwaitRoute()
+	_, routeErr := d.Host.Router().AwaitRoute()
 	return errors.Join(promoteErr, routeErr)
 }
 
@@ -224,8 +224,8 @@ func (d Driver) promoteRequest(epoch uint64) instance.PromoteRequest {
 // complete ends a change of primary by storing the new primary's replication ID. Only then may the other instances be told
 // to follow the primary. The writers' Service must point at the primary first, unless RouteMayFail is set.
 func (d Driver) complete() error {
-	d.Host.RouteWriters(d.Cluster.Status.Primary)
-	routedAt, err := d.Host.AwaitRoute()
+	d.Host.Router().RouteWriters(d.Cluster.Status.Primary)
+	routedAt, err := d.Host.Router().AwaitRoute()
 	if err != nil && !d.RouteMayFail {
 		return err
 	}

@@ -205,6 +205,7 @@ func (o *operator) Completed(*v1alpha1.FailoverReport) {}
 func (o *operator) HandoverFailed(decide.Step, error)  {}
 func (o *operator) FullResync(decide.FollowOrder)      {}
 func (o *operator) Failed(string, error)               {}
+func (o *operator) Router() failover.Router            { return o }
 func (o *operator) RouteReadersFrom(string)            {}
 func (o *operator) RouteWriters(string)                {}
 func (o *operator) AwaitRoute() (time.Time, error)     { return o.Now(), nil }
