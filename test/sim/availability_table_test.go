@@ -28,7 +28,7 @@ const tableHeading = `# What a cluster does when each instance has one lasting f
 # Each ">" is a command that the status has advised. ",then:" is a further wait after the faults have ended. "!" is a disagreement.
 `
 
-// situations lists all of two and three instances, and a sample of those with five and with ephemeral storage.
+// situations lists all of two and three instances, and a sample of those with five, with ephemeral storage and of a shard.
 func situations() (all []situation) {
 	dice := rand.New(rand.NewPCG(17, 17))
 	draw := func(states []state) state { return states[dice.IntN(len(states))] }
@@ -44,18 +44,30 @@ func situations() (all []situation) {
 				}
 			}
 		}
+		for n, first := range statesOfAReplica {
+			for _, second := range statesOfAReplica[n:] {
+				all = append(all, situation{durability: durability, primary: scaleDown, replicas: []state{first, second}})
+			}
+		}
 		for range 30 {
 			five := []state{well, draw([]state{well, draw(statesOfAReplica)}), draw(statesOfAReplica), draw(statesOfAReplica)}
 			all = append(all, situation{durability: durability, primary: draw(statesOfAnyInstance), replicas: five})
 			three := []state{draw(ofEphemeral(statesOfAReplica)), draw(ofEphemeral(statesOfAReplica))}
-			all = append(all, situation{durability, true, draw(ofEphemeral(statesOfAnyInstance)), three})
+			all = append(all, situation{durability, withoutVolumes, draw(ofEphemeral(statesOfAnyInstance)), three})
+		}
+	}
+	for _, durability := range sortedKeys(durabilities) {
+		for range 30 {
+			replicas := []state{draw([]state{well, draw(statesOfAReplica)}), draw(statesOfAReplica)}
+			all = append(all, situation{durability, asShard, draw(statesOfAnyInstance), replicas})
 		}
 	}
 	return all
 }
 
 func (s situation) orders() []order {
-	if slices.ContainsFunc(plannedMoves, func(move state) bool { return move.name == s.primary.name }) {
+	isPlanned := func(move state) bool { return move.name == s.primary.name }
+	if isPlanned(scaleDown) || slices.ContainsFunc(plannedMoves, isPlanned) {
 		return []order{replicasFirst}
 	}
 	return []order{replicasFirst, together, primaryFirst}

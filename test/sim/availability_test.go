@@ -33,10 +33,18 @@ const (
 // situation is a cluster, and a state for each of its instances.
 type situation struct {
 	durability string // a key of durabilities
-	ephemeral  bool
+	variant    variant
 	primary    state
 	replicas   []state
 }
+
+// variant says how a cluster differs from the default one.
+type variant string
+
+const (
+	withoutVolumes variant = "ephemeral"
+	asShard        variant = "shard" // the only one of its set
+)
 
 var durabilities = map[string]v1alpha1.DurabilitySpec{
 	"async":    {Mode: v1alpha1.DurabilityAsync},
@@ -55,8 +63,8 @@ const (
 
 func (s situation) String() string {
 	names := []string{s.durability, s.primary.name}
-	if s.ephemeral {
-		names[0] += ",ephemeral"
+	if s.variant != "" {
+		names[0] += "," + string(s.variant)
 	}
 	for _, r := range s.replicas {
 		names = append(names, r.name)
@@ -88,7 +96,13 @@ func newLastingWorld(s situation, seed uint64) *world {
 	w := newEmptyWorld(rand.New(rand.NewPCG(seed, 7)), m)
 	w.smooth, w.settings = true, settings(true, "everysec")
 	w.api = newAPIServer(w, int32(1+len(s.replicas)))
-	w.api.cluster.Spec.Durability, w.api.cluster.Spec.Storage.Ephemeral = durability, s.ephemeral
+	w.api.cluster.Spec.Durability, w.api.cluster.Spec.Storage.Ephemeral = durability, s.variant == withoutVolumes
+	write := w.write
+	if s.variant == asShard {
+		set := newShardSet(seed, 1, template{})
+		set.enlist(w, "big-0")
+		write = set.write
+	}
 	w.populate(1+len(s.replicas), 1)
 	w.operators[0].skew = 0 // as the kubelet's
 	pace := 5 * writeEvery  // writes take most of the time, and only a slow link needs many
@@ -97,11 +111,11 @@ func newLastingWorld(s situation, seed uint64) *world {
 	}
 	w.regularly(pace, func() {
 		if p := w.clients.primary; p != nil && (!p.alive || p.unanswered() < mostUnanswered) {
-			w.write()
+			write()
 		}
 	})
 	w.mustSoon("begin", func() bool {
-		return w.isWhole() && (w.api.cluster.Status.PromisedReplicas() > 0) == durability.NeedsReplicas()
+		return w.isWhole() && w.acks.last > 0 && (w.api.cluster.Status.PromisedReplicas() > 0) == durability.NeedsReplicas()
 	})
 	w.run(w.now + 2*time.Second) // until the first writes are synced, and the operator's first lease has run out
 	return w
@@ -205,7 +219,8 @@ func (w *world) meetDuty(watch time.Duration) string {
 
 var (
 	deleteCommand = regexp.MustCompile(`kubectl delete pod (\S+) -n \S+`)
-	asyncCommand  = regexp.MustCompile(`kubectl patch lsc \S+ -n \S+ --type merge -p '\{"spec":\{"durability":\{"mode":"Async"`)
+	asyncCommand  = regexp.MustCompile(`kubectl patch (lsc \S+ -n \S+ --type merge -p '\{"spec":|` +
+		`lss \S+ -n \S+ --type merge -p '\{"spec":\{"template":)\{"durability":\{"mode":"Async"`)
 )
 
 // runAdvisedCommands is a person who runs the commands in PrimaryAvailable, one wait after the other, until writes are accepted.
@@ -300,7 +315,7 @@ func playSituation(s situation, o order, seed uint64) (*world, string) {
 		outcome += ",then:" + after
 	}
 	w.mustSoon("recover", func() bool {
-		return w.isWhole() && !slices.ContainsFunc(w.servers, func(s *server) bool { return s.disk.shutDown })
+		return w.isWhole() && !slices.ContainsFunc(w.servers, func(s *server) bool { return s.hasPod && s.disk.shutDown })
 	})
 	return w, outcome
 }

@@ -94,6 +94,8 @@ var plantedFaults = []plantedFault{
 	{"G16", "no-last-resort", "a person cannot name an instance with other data", awayForGood, 5},
 	{"G16", "word-ignored", "a person cannot vouch that the primary is stopped", awayForGood, 1},
 	{"G17", "blocked-stays", "a primary that can accept no write is never replaced", inSituation("quorum well cut-off cut-off"), 1},
+	{"G17", "laggard-awaited", "a blocked primary of five waits for a lagging replica, although another replica could lead",
+		inSituation("max-loss killed well crash-loop cut-off lags"), 2},
 	{"G17", "no-remount", "only a sound primary has volumes mounted again", inSituation("async shut-down shut-down shut-down"), 1},
 	{"G17", "new-pod-asks", "a new pod's AOF is no evidence under a bound", inSituation("max-loss backed-off backed-off backed-off"), 1},
 	{"G17", "only-primary-awaited", "a stale replica is promoted while another one restarts", freshReplicaRestarts, 1},
@@ -231,6 +233,7 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/blocked_primary.go": {
 		{`if el.obs.Self.Ending ||`, `$ planted("blocked-stays") ||`},
+		{`|| anotherIsSooner`, `$ && !planted("laggard-awaited")`},
 	},
 	"controllers/decide/veto.go": {
 		{`isBehind && pastFrom.Before(until)`, `$ && !planted("past-vetoes")`},

@@ -64,6 +64,8 @@ var (
 		{name: "switchover", begin: func(w *world, s *server) { w.askForSwitchover(s, 0) }},
 		{name: "update", begin: func(w *world, s *server) { w.update(s, 0) }},
 	}
+	// scaleDown is the planned move that needs three instances, since Quorum and maxLoss keep two.
+	scaleDown = state{name: "scale-down", begin: func(w *world, _ *server) { w.api.scale(w.api.cluster.Spec.Instances - 1) }}
 )
 
 // peerOf is the primary, or the first primary if the instance has succeeded that one.
@@ -164,7 +166,7 @@ func (w *world) truth() oracle.State {
 		Evicted: primary.deleting || primary.lacksNode(),
 	}
 	_, switchesOver := c.Annotations[v1alpha1.AnnotationSwitchover]
-	state.Moves = switchesOver || primary.image != c.Spec.Image
+	state.Moves = switchesOver || primary.image != c.Spec.Image || len(c.Status.Voters) > int(c.Spec.Instances)
 	if c.Spec.Storage.Ephemeral {
 		state.HandOn = gracePeriod
 	}
@@ -176,7 +178,7 @@ func (w *world) truth() oracle.State {
 	}
 	state.Instances = []oracle.Instance{primary.truth()}
 	for _, s := range w.servers {
-		if s != primary {
+		if s != primary && slices.Contains(c.Status.Voters, s.name) {
 			state.Instances = append(state.Instances, s.truth())
 		}
 	}

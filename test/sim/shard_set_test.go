@@ -100,12 +100,10 @@ func (set *shardSet) create(name string) *shard {
 	w := &world{timeline: set.timeline, cut: map[[2]string]time.Duration{}, smooth: set.smooth, mutation: mutation{disasters: true}}
 	w.settings = settings(!set.snapshotsOnly, "everysec")
 	w.clients = clients{committed: map[uint64]string{}, promoted: map[uint64]string{}, lost: map[uint64]int64{}, givenUp: map[uint64]bool{}}
-	w.losses = losses{rolledBack: map[int]bool{}, outcomes: set.losses.outcomes}
-	w.api, w.shard = newAPIServer(w, int32(set.instances)), &shard{world: w, set: set, uid: fmt.Sprint(name, set.now)}
-	c := w.api.cluster
-	c.Name, c.Labels = name, map[string]string{v1alpha1.LabelShardSet: set.spec.Name}
+	w.api = newAPIServer(w, int32(set.instances))
+	set.enlist(w, name)
 	if set.quorum {
-		c.Spec.Durability.Mode = v1alpha1.DurabilityQuorum
+		w.api.cluster.Spec.Durability.Mode = v1alpha1.DurabilityQuorum
 	}
 	for n := range set.instances {
 		w.every(10*time.Second, w.addServer(n+1).save)
@@ -131,8 +129,15 @@ func (set *shardSet) create(name string) *shard {
 		w.addArchive()
 	}
 	w.every(3*time.Second, w.shard.attend)
-	set.shards = append(set.shards, w.shard)
 	return w.shard
+}
+
+// enlist makes a shard of a cluster that has no servers yet.
+func (set *shardSet) enlist(w *world, name string) {
+	w.timeline, w.losses = set.timeline, losses{rolledBack: map[int]bool{}, outcomes: set.losses.outcomes}
+	w.shard = &shard{world: w, set: set, uid: fmt.Sprint(name, set.now)}
+	w.api.cluster.Name, w.api.cluster.Labels = name, map[string]string{v1alpha1.LabelShardSet: set.spec.Name}
+	set.shards = append(set.shards, w.shard)
 }
 
 func (set *shardSet) remove(sh *shard, discard bool) {

@@ -1,9 +1,11 @@
 package keyreport
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"net"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -94,6 +96,21 @@ func TestASavedReportShowsWhatHasGrownAndWhatHasGone(t *testing.T) {
 	r := count(t, earlier.Question(), demo)
 	r.Compare(earlier)
 	mustMatch(t, r.Text(), `KEYS\nnew:\* \(new\) .* \+500\nsess:\* .* \+30\n"old\\xff:\*" +0 +- +0 .* -100\n`)
+}
+
+// The files are what the plugin of 20fbb563 has printed for 100 keys "old\xff:N" and 50 keys "sess:N".
+func TestReportsOfTheFirstReleaseAreCompared(t *testing.T) {
+	demo := target("demo", populated(t, "80", "sess"), nothing)
+	for _, name := range []string{"testdata/20fbb563.json", "testdata/20fbb563.yaml"} {
+		saved, err := os.ReadFile(name)
+		earlier, errRead := Read(bytes.NewReader(saved))
+		if err := errors.Join(err, errRead); err != nil {
+			t.Fatal(err)
+		}
+		r := count(t, earlier.Question(), demo)
+		r.Compare(earlier)
+		mustMatch(t, r.Text(), `KEYS\nsess:\* .* \+30\n"old\\xff:\*" +0 +- +0 .* -100\n`)
+	}
 }
 
 func TestANewFamilyIsFoundAmongManyKnownKeys(t *testing.T) {
