@@ -37,6 +37,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
+	"github.com/lockstep-db/lockstep/test/internal/robustness"
 )
 
 // patience is long, because the machine may have much else to do.
@@ -343,13 +344,14 @@ func (c *cluster) mustHold(name, key, value string) {
 func TestKilledPrimary(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	j := c.newJudge()
+	defer j.verdict()
 	old := c.ready().Status.Primary
 	c.write("before", "1")
 	c.mustHold("demo-2", "before", "1")
-	if err := c.kubelet.signal(old, syscall.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
+	end := j.strike(old, syscall.SIGKILL, robustness.Killed)
 	gap := c.write("after", "2")
+	end()
 	o := c.ready()
 	t.Logf("write gap %v; %s", gap, show(o.Status.LastFailover))
 	for _, name := range []string{"demo-1", "demo-2", "demo-3"} {
@@ -361,18 +363,20 @@ func TestKilledPrimary(t *testing.T) {
 func TestFrozenPrimary(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	j := c.newJudge()
+	defer j.verdict()
 	old := c.ready().Status.Primary
 	c.write("before", "1")
-	if err := c.kubelet.signal(old, syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	end := j.strike(old, syscall.SIGSTOP, robustness.Silent)
 	c.eventually("another primary", func(o *v1alpha1.LockstepCluster) bool {
 		return o.Status.Primary != "" && o.Status.Primary != old && o.Status.Failover == nil
 	})
 	gap := c.write("after", "2")
+	j.awaitWrite()
 	if err := c.kubelet.signal(old, syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
+	end()
 	if reply, err := c.command(c.kubelet.clientAddress(old), "SET stray 1"); err == nil && reply == "+OK" {
 		t.Error("the old primary took a write when it woke up")
 	}
@@ -384,6 +388,7 @@ func TestFrozenPrimary(t *testing.T) {
 func TestSwitchover(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	defer c.newJudge().verdict()
 	o := c.ready()
 	c.write("before", "1")
 	patched := o.DeepCopy()
@@ -415,6 +420,7 @@ func TestScaleAndUpdate(t *testing.T) {
 	c.eventually("three ready voters", func(o *v1alpha1.LockstepCluster) bool {
 		return len(o.Status.Voters) == 3 && o.Status.Phase == v1alpha1.PhaseHealthy
 	})
+	defer c.newJudge().verdict()
 	o = c.get()
 	patched = o.DeepCopy()
 	patched.Spec.Config = map[string]v1alpha1.DirectiveValue{"databases": "32"}

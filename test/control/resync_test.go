@@ -9,6 +9,7 @@ import (
 func TestAStoppedReplicaResyncsPartially(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	defer c.newJudge().verdict()
 	const replica = "demo-3"
 	primary := c.clientOf(c.ready().Status.Primary)
 	resyncs := func() (full, partial string) {

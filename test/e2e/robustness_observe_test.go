@@ -9,8 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"golang.org/x/sys/unix"
@@ -28,28 +26,11 @@ func (c *cluster) followStatus(ctx context.Context, recorder *robustness.Recorde
 		}
 		for change := range changes.ResultChan() {
 			if lc, ok := change.Object.(*v1alpha1.LockstepCluster); ok && lc.Name == c.name {
-				recorder.Saw(statusForTheJudge(&lc.Status))
+				recorder.Saw(robustness.StatusOf(&lc.Status))
 			}
 		}
 		changes.Stop()
 	}
-}
-
-func statusForTheJudge(st *v1alpha1.LockstepClusterStatus) robustness.Status {
-	s := robustness.Status{Phase: string(st.Phase), Primary: st.Primary, Electing: st.Failover != nil}
-	if available := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionPrimaryAvailable); available != nil {
-		s.Available, s.Message = available.Status == metav1.ConditionTrue, available.Message
-		s.Electing = s.Electing || available.Reason == v1alpha1.ReasonPrimaryUnreachable
-	}
-	if report := st.LastFailover; report != nil {
-		s.Epoch, s.Replaced = report.Epoch, report.From
-		rulesLossOut := report.AcknowledgedWritesKept || (report.BytesLostLimit != nil && *report.BytesLostLimit == 0)
-		s.ReportsLoss, s.MostBytesLost = !rulesLossOut, -1
-		if limit := report.BytesLostLimit; limit != nil {
-			s.MostBytesLost = *limit
-		}
-	}
-	return s
 }
 
 // dialFromItsNode connects to an instance from the network namespace of the instance's node.

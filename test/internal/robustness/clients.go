@@ -41,12 +41,7 @@ type Target struct {
 func (r *Recorder) RunClients(ctx context.Context, t Target) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
-	var instances []string
-	r.Change(func(record *Record) { instances = record.Instances })
-	for _, name := range instances {
-		w := &writer{recorder: r, target: t, client: AtInstance, instance: name, timeout: 2 * longestWait}
-		running.Go(func() { repeat(ctx, retryPause, w.session) })
-	}
+	running.Go(func() { r.WriteAtInstances(ctx, t) })
 	w := &writer{recorder: r, target: t, client: AtService, timeout: serviceTimeout}
 	running.Go(func() { repeat(ctx, retryPause, w.session) })
 	running.Go(func() { repeat(ctx, 2*retryPause, func(ctx context.Context) { r.read(ctx, t) }) })
@@ -55,6 +50,18 @@ func (r *Recorder) RunClients(ctx context.Context, t Target) (stop func()) {
 		cancel()
 		running.Wait()
 	}
+}
+
+// WriteAtInstances runs a writer at each instance until the context ends. Those writers need no Services.
+func (r *Recorder) WriteAtInstances(ctx context.Context, t Target) {
+	var running sync.WaitGroup
+	var instances []string
+	r.Change(func(record *Record) { instances = record.Instances })
+	for _, name := range instances {
+		w := &writer{recorder: r, target: t, client: AtInstance, instance: name, timeout: 2 * longestWait}
+		running.Go(func() { repeat(ctx, retryPause, w.session) })
+	}
+	running.Wait()
 }
 
 func repeat(ctx context.Context, pause time.Duration, f func(context.Context)) {

@@ -39,15 +39,24 @@ func broken(rule Rule, at time.Duration, format string, args ...any) *Violation 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds()) }
 
 // Judge applies all rules. Each check reports only its first violation.
-func Judge(r *Record) (violations []Violation) {
-	for _, check := range []func() *Violation{
+func Judge(r *Record) []Violation {
+	return apply(
 		r.twoPrimaries,
 		r.tooMuchLoss, r.needlessLoss, r.unreportedLoss, r.anomaly, r.unheededNotice,
 		r.longOutage, r.unfinishedMove,
 		r.waitWithoutCommand, r.commandWithoutEffect,
 		r.hangingRequest, r.lateRequest, r.lockLostForNothing, r.readerError, r.writerTurnedAway,
 		r.healthyInOutage, r.flapping, r.needlessFailover,
-	} {
+	)
+}
+
+// JudgeSafety applies the checks of the first two rules that hold however slow the machine is.
+func JudgeSafety(r *Record) []Violation {
+	return apply(r.twoPrimaries, r.tooMuchLoss, r.unreportedLoss, r.anomaly)
+}
+
+func apply(checks ...func() *Violation) (violations []Violation) {
+	for _, check := range checks {
 		if v := check(); v != nil {
 			violations = append(violations, *v)
 		}

@@ -1,9 +1,7 @@
 package robustness
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -118,34 +116,6 @@ type Request struct {
 }
 
 func (r Request) acknowledgesWrite() bool { return r.Key != "" && r.Outcome == Answered }
-
-// Status is what the cluster's status has said from a moment on.
-type Status struct {
-	At      time.Duration
-	Phase   string
-	Primary string
-	// Available and Message are those of the condition PrimaryAvailable. Electing says that no primary acts at all.
-	Available, Electing bool
-	Message             string
-	// Epoch and Replaced describe the last change of primary. ReportsLoss is false if its report rules a loss out.
-	Epoch       int64
-	Replaced    string
-	ReportsLoss bool
-	// MostBytesLost is the report's upper bound of the loss; negative if the report has none.
-	MostBytesLost int64
-}
-
-var advice = regexp.MustCompile(`kubectl (annotate lsc \S+ -n \S+ --overwrite( lockstep\.dev/[a-z-]+=[\w-]+)+|delete pod \S+ -n [\w-]+)`)
-
-// Command returns the words of the first command in the message that keeps the spec; none if the message has no such command.
-func (s Status) Command() []string { return strings.Fields(advice.FindString(s.Message)) }
-
-// namesWayOut reports whether the message has a command, or names the disk whose repair loses least.
-func (s Status) namesWayOut() bool {
-	return strings.Contains(s.Message, "kubectl ") || strings.Contains(s.Message, "repair its disk")
-}
-
-func (s Status) healthy() bool { return s.Phase == "Healthy" }
 
 // Load is how busy the machine was.
 type Load struct {

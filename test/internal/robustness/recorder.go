@@ -6,6 +6,7 @@ import (
 	"math"
 	"os"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 )
@@ -77,6 +78,16 @@ func (r *Recorder) WritesFlow(since time.Duration) (flow bool) {
 		}
 	})
 	return flow
+}
+
+// HasAcknowledged reports whether an instance has acknowledged a write that was sent after a moment.
+func (r *Recorder) HasAcknowledged(instance string, after time.Duration) (has bool) {
+	r.Change(func(record *Record) {
+		has = slices.ContainsFunc(record.Requests, func(q Request) bool {
+			return q.Instance == instance && q.Sent > after && q.acknowledgesWrite()
+		})
+	})
+	return has
 }
 
 // Outage is how long ago the last write was acknowledged through the Service.
