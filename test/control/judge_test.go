@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/test/internal/robustness"
 )
@@ -65,18 +67,20 @@ func (j *judge) strike(name string, signal syscall.Signal, effect robustness.Eff
 	return end
 }
 
+// verdict also looks for a second primary if the test has failed. Only a healthy cluster can tell what is lost.
 func (j *judge) verdict() {
 	t := j.c.t
 	t.Helper()
-	if t.Failed() {
-		return
+	var final redis.Cmdable
+	if !t.Failed() {
+		j.awaitWrite()
+		j.stop()
+		o := j.c.ready()
+		j.recorder.Saw(robustness.StatusOf(&o.Status))
+		final = j.c.clientOf(o.Status.Primary)
 	}
-	j.c.ready()
-	j.awaitWrite()
 	j.stop()
-	o := j.c.ready()
-	j.recorder.Saw(robustness.StatusOf(&o.Status))
-	record, err := j.recorder.Finish(t.Context(), j.c.clientOf(o.Status.Primary))
+	record, err := j.recorder.Finish(t.Context(), final)
 	j.c.succeeds(err)
 	for _, violation := range robustness.JudgeSafety(record) {
 		t.Errorf("%s", violation)
