@@ -30,6 +30,7 @@ jobs:
         - test-compressed
         - test-big-move
         - test-stories
+        - test-ageing
         - test-first-image
         - test-insight
         - test-stores

@@ -38,6 +38,7 @@ var table = []run{
 	{target: "test-compressed", minutes: 5, areas: after(server, serverTests)},
 	{target: "test-big-move", minutes: 2, areas: after(shards, serverTests)},
 	{target: "test-stories", minutes: 60, areas: after(operator, backups, shards, sizing, operatorTests), settings: "STORIES"},
+	{target: "test-ageing", minutes: 10, areas: after(server, operator, backups, operatorTests), settings: "WEEKS"},
 	{target: "test-first-image", minutes: 3, areas: after(operator, operatorTests)},
 	{target: "test-insight", minutes: 5, areas: after(server, plugin, operatorTests)},
 	{target: "test-stores", minutes: 10, areas: after(backups)},

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/runtimemetrics"
 )
 
 // Limits say when a server counts as alive and as ready.
@@ -38,6 +39,7 @@ type Health struct{ http *http.Server }
 func NewHealth(backend Backend, managed bool, limits Limits, counters func() Counters, log *slog.Logger) *Health {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(newCollector(backend, counters), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	registry.MustRegister(runtimemetrics.Collectors()...)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, r *http.Request) {
 		check(w, alive(backend.Status(), limits.of(r)))

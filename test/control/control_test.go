@@ -158,7 +158,9 @@ func newNamespace(t *testing.T) *cluster {
 }
 
 // start runs the kubelet and the operator until the test ends.
-func (c *cluster) start() *cluster {
+func (c *cluster) start() *cluster { return c.startWith(c.operate) }
+
+func (c *cluster) startWith(startOperator func(context.Context, *sync.WaitGroup)) *cluster {
 	t := c.t
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
@@ -167,7 +169,7 @@ func (c *cluster) start() *cluster {
 			t.Errorf("kubelet: %v", err)
 		}
 	})
-	c.operate(ctx, &wg)
+	startOperator(ctx, &wg)
 	t.Cleanup(func() {
 		cancel()
 		wg.Wait()

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/runtimemetrics"
 )
 
 // API serves the operator. The listener has to authenticate it.
@@ -37,6 +38,7 @@ func (a *Archiver) API() http.Handler {
 // Health serves the liveness probe and the metrics.
 func (a *Archiver) Health() http.Handler {
 	registry := prometheus.NewRegistry()
+	registry.MustRegister(runtimemetrics.Collectors()...)
 	gauge := func(name, help string, value func(control.Status) time.Time) {
 		registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, func() float64 {
 			return max(0, float64(value(a.Status()).UnixMilli())/1000)
