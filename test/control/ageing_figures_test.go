@@ -31,9 +31,9 @@ type figure struct {
 	slack    float64 // by how much the floor may rise without a leak
 }
 
-// What differs between two weeks without a leak: pools and caches that fill late, and the texts of messages.
+// What differs without a leak: pools and caches that fill late, the label of a rare error, and the texts of messages.
 const (
-	slackOfCounts = 2
+	slackOfCounts = 5 // the windows of the shortest run are nine weeks apart, so a leak of one a week shows
 	slackOfMemory = 256 << 10
 	slackOfStatus = 512
 )

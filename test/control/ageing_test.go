@@ -78,7 +78,7 @@ func newAgeing(t *testing.T) *ageing {
 	spec.TLS = &v1alpha1.TLSSpec{Plaintext: v1alpha1.PlaintextAccepted}
 	spec.Replication.Backlog.Memory = *resource.NewQuantity(ageingBacklog, resource.BinarySI)
 	spec.Replication.Backlog.MinWindow.Duration = time.Second // or the operator would grow the backlog
-	spec.Failover.Automatic = new(false) // a busy machine must not add failovers to the weeks
+	spec.Failover.Automatic = new(false)                      // a busy machine must not add failovers to the weeks
 	a.create(spec)
 	a.kubelet.Adjust = func(pod *corev1.Pod, cmd *exec.Cmd) {
 		a.kubelet.adjust(pod, cmd)
