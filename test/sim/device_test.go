@@ -193,13 +193,18 @@ func hangingReplica(seed uint64) *world {
 		w.clients.pausedUntil = w.now + lasts // so that the other replica has every write
 		w.run(w.now + 3*time.Second)
 		w.hangDisk(hung, lasts/2)
-		w.run(w.now + w.upTo(w.upTo(8*time.Second)))
+		hungFor, bound := w.upTo(w.upTo(8*time.Second)), 5*time.Second
+		w.run(w.now + hungFor)
 		if w.chance(30) {
 			primary.deletePod()
 		} else {
-			w.loseServer(primary, 10*time.Second, true)
+			const absence, countsAsHung = 10 * time.Second, 5 * time.Second
+			w.loseServer(primary, absence, true)
+			if w.mutation.bounded && len(replicas) == 2 && hungFor >= countsAsHung {
+				bound += absence // G15: the other replica could accept no write, so the old primary is awaited
+			}
 		}
-		w.mustLeadWithin(5*time.Second, hung)
+		w.mustLeadWithin(bound, hung)
 		w.run(w.now + lasts)
 		w.recoverFromDisks()
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
 // The primary is to move while all replicas lag, twice in a row. No acknowledged write is lost, and the move ends as soon as a
@@ -102,6 +104,9 @@ func (w *world) moveLaggingPrimary() {
 		w.occurs("drain", "the cluster waits")
 		clear(w.unschedulable)
 		w.mustSoon("get its primary back", w.hasPrimary)
+	}
+	if last := w.api.cluster.Status.LastFailover; cutOff && last != nil && last.Reason == v1alpha1.FailoverPrimaryBlocked {
+		return // no move was possible, so G17 has replaced the primary, and checkBound has judged that
 	}
 	if lost := w.clients.lost[w.clients.epoch]; lost > 0 {
 		w.fail("G9: a planned move to %s has lost %d writes", w.clients.primary.name, lost)
