@@ -21,7 +21,7 @@ func after(all ...*area) []*area { return all }
 var table = []run{
 	{target: "check", minutes: 3, areas: after(server, operator, backups, shards, sizing, plugin, simulation, serverTests)},
 	{target: "vulncheck", minutes: 3, areas: after(packaging), settings: "OFFLINE"},
-	{target: "simulate", minutes: 10, areas: after(server, operator, simulation), settings: "SEEDS HISTORIES"},
+	{target: "simulate", minutes: 60, areas: after(server, operator, simulation), settings: "SEEDS HISTORIES"},
 	{target: "simulate-digest", minutes: 2, areas: after(simulation), settings: "DIGEST_SEEDS"},
 	{target: "simulate-shards", minutes: 10, areas: after(shards, operator, simulation), settings: "SEEDS HISTORIES"},
 	{target: "simulate-sizing", minutes: 15, areas: after(sizing)},

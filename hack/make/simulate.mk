@@ -4,7 +4,7 @@ SEEDS ?= $(HISTORIES)
 
 ##@ Long runs that need no root
 .PHONY: simulate
-simulate: ## Simulate SEEDS runs of operator, servers and disks (about ten minutes of CPU)
+simulate: ## Simulate SEEDS runs of operator, servers and disks (about an hour of CPU)
 	go test -timeout 0 -v -run '^TestHistories$$' ./test/sim -args -histories $(SEEDS)
 
 .PHONY: test-availability
