@@ -21,7 +21,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -192,11 +191,6 @@ func (a *ageing) dataIsCompared() {
 		checks := o.Status.Consistency
 		return checks != nil && checks.Request != nil && *checks.Request == done
 	})
-}
-
-func (a *ageing) annotate(key, value string) {
-	patch := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: %q}}}`, key, value)
-	a.succeeds(stage.client.Patch(a.t.Context(), a.get(), client.RawPatch(types.MergePatchType, patch)))
 }
 
 // successor takes the instances in turn.
