@@ -34,7 +34,10 @@ func since(first string) []string { return releases[:slices.Index(releases, firs
 func forReleasesSince(t *testing.T, first string, test func(t *testing.T, commit string)) {
 	t.Helper()
 	for _, commit := range since(first) {
-		t.Run(commit, func(t *testing.T) { test(t, commit) })
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			test(t, commit)
+		})
 	}
 }
 

@@ -145,6 +145,7 @@ func TestDataDirectoriesOpenWhole(t *testing.T) {
 	}
 	for _, tt := range directories {
 		t.Run(fmt.Sprintf("%+v", tt), func(t *testing.T) {
+			t.Parallel()
 			directives := []string{"--dir", t.TempDir(), "--save", "3600 1", "--enable-debug-command", "yes", "--appendonly"}
 			if tt.killed {
 				directives = append([]string{"--lockstep-shared-memory", sharedMemory(t)}, directives...)

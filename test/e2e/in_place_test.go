@@ -18,6 +18,7 @@ import (
 
 // TestMemoryIsDoubledInPlace, and the eviction policy changed, under a client that never retries.
 func TestMemoryIsDoubledInPlace(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, "resize", func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: *quantity("128Mi")}
 	})
@@ -55,6 +56,7 @@ func TestMemoryIsDoubledInPlace(t *testing.T) {
 
 // TestTheDataMovesToAnotherStorageClass, and then through a hibernation into pods with a template.
 func TestTheDataMovesToAnotherStorageClass(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, "class", nil)
 	c.fill(1)
 	claimOf := func(name string) *corev1.PersistentVolumeClaim {

@@ -64,6 +64,7 @@ func (c *cluster) lostAfterFailover(writer *chaos.Writer) []chaos.Write {
 // TestReplicasCutOff: without a bound the primary goes on, and leads again after a kill. With one it stops, and the
 // loss of its volume costs no more than the bound.
 func TestReplicasCutOff(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, "cut-off", nil)
 	before := c.waitReady()
 	failedOver := func(st *v1alpha1.LockstepClusterStatus) bool {

@@ -14,6 +14,7 @@ import (
 // TestUndoAFlushall takes the steps that docs/backup-recovery.md describes: it asks when the data was
 // emptied, and has a new cluster begin with what was there before.
 func TestUndoAFlushall(t *testing.T) {
+	t.Parallel()
 	old := newCluster(t, "undo", nil)
 	const keys = 100
 	rdb := redis.NewClient(&redis.Options{Addr: old.service("rw"), Password: old.password()})

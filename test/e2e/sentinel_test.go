@@ -10,6 +10,7 @@ import (
 
 // An application knows only the service of Sentinel, and reaches each primary by its pod's name.
 func TestSentinelClients(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, "sentinel", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Services.Sentinel = &v1alpha1.SentinelSpec{} })
 	client := redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "mymaster", Password: c.password(), SentinelPassword: c.password(),
 		SentinelAddrs: []string{fmt.Sprintf("%s-sentinel.%s.svc:26379", c.name, c.namespace)}})

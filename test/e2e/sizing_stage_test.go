@@ -105,13 +105,20 @@ func (s *storageClass) resize(ctx context.Context) {
 }
 
 // autoscaling starts at a floor, or at the default if that is empty.
-func (s *storageClass) autoscaling(floor, ceiling string) func(*v1alpha1.LockstepCluster) {
+func autoscaling(floor, ceiling string) func(*v1alpha1.LockstepCluster) {
 	return func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Autoscaling = &v1alpha1.AutoscalingSpec{MaxMemoryLimit: *quantity(ceiling)}
-		lc.Spec.Storage.ClassName = &s.name
 		if floor != "" {
 			lc.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: *quantity(floor)}
 		}
+	}
+}
+
+// autoscaling also puts the volumes into this class.
+func (s *storageClass) autoscaling(floor, ceiling string) func(*v1alpha1.LockstepCluster) {
+	return func(lc *v1alpha1.LockstepCluster) {
+		autoscaling(floor, ceiling)(lc)
+		lc.Spec.Storage.ClassName = &s.name
 	}
 }
 

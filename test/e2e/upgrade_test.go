@@ -18,10 +18,7 @@ import (
 // TestUpgrade finds the operator of a release installed, and upgrades it as a user does. A cluster that keeps
 // the released servers still fails over, and a set still moves slots.
 func TestUpgrade(t *testing.T) {
-	image := os.Getenv("LOCKSTEP_UPGRADE_IMAGE")
-	if image == "" {
-		t.Skip("needs the operator of a release: run make test-upgrade")
-	}
+	image := upgradeImage(t, "test-upgrade")
 	released := operatorLeader(t).Spec.Containers[0].Image
 	pinned := newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Image = released
@@ -51,18 +48,10 @@ func TestUpgrade(t *testing.T) {
 		c.waitImage(want)
 	}
 	for c, writer := range writers {
-		after := c.waitReady()
-		c.waitWrites(writer, writer.Acknowledged()+steady)
-		history := writer.Stop()
-		c.waitSameData()
-		lost := c.checkLoss(history, after)
-		if lost > 0 || len(history.Overlaps()) > 0 {
-			t.Errorf("%s: %d acknowledged writes are lost; two primaries: %v", c.name, lost, history.Overlaps())
-		}
+		c.mustHaveLostNothing(writer, start)
 		if clusters[c] == image {
 			c.mustHaveResyncedPartially(resyncs[c])
 		}
-		record(c.name+", longest gap", history.GapAfter(start).Length(), len(history.Acked), lost)
 	}
 	if now := pinned.podUIDs(); !slices.Equal(now, pinnedPods) {
 		t.Errorf("the upgrade has replaced pods whose image is pinned: %v, then %v", pinnedPods, now)
@@ -72,11 +61,51 @@ func TestUpgrade(t *testing.T) {
 	pinned.loseAndRecover(fault{name: "released server frozen", strike: freezeProcess}, 0)
 }
 
+// TestUpgradeOfOneCluster is the part of TestUpgrade that CI has time for.
+func TestUpgradeOfOneCluster(t *testing.T) {
+	image := upgradeImage(t, "test-upgrade-short")
+	c := newCluster(t, "upgraded", nil)
+	if c.pod(c.get().Status.Primary).Spec.Containers[0].Image == image {
+		t.Fatalf("the cluster runs %s before the upgrade", image)
+	}
+	writer := chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: c.name})
+	c.waitWrites(writer, steady)
+	resyncs, start := c.events("FullResync"), time.Now()
+	upgradeOperator(t, image)
+	c.waitImage(image)
+	c.mustHaveLostNothing(writer, start)
+	c.mustHaveResyncedPartially(resyncs)
+}
+
+// upgradeImage returns the image of this clone, and skips the test unless hack/e2e has installed the operator of a release.
+func upgradeImage(t *testing.T, target string) string {
+	t.Helper()
+	image := os.Getenv("LOCKSTEP_UPGRADE_IMAGE")
+	if image == "" {
+		t.Skip("needs the operator of a release: run make " + target)
+	}
+	return image
+}
+
+// mustHaveLostNothing stops the writer once the cluster serves it again, and records its longest gap since start.
+func (c *cluster) mustHaveLostNothing(writer *chaos.Writer, start time.Time) {
+	c.t.Helper()
+	after := c.waitReady()
+	c.waitWrites(writer, writer.Acknowledged()+steady)
+	history := writer.Stop()
+	c.waitSameData()
+	lost := c.checkLoss(history, after)
+	if lost > 0 || len(history.Overlaps()) > 0 {
+		c.t.Errorf("%s: %d acknowledged writes are lost; two primaries: %v", c.name, lost, history.Overlaps())
+	}
+	record(c.name+", longest gap", history.GapAfter(start).Length(), len(history.Acked), lost)
+}
+
 func upgradeOperator(t *testing.T, image string) {
 	t.Helper()
 	repository, tag, _ := strings.Cut(image, ":")
 	if out, err := exec.Command("helm", "upgrade", "lockstep", "charts/lockstep", "--namespace", "lockstep-system", "--wait",
-		"--set-string", "image.repository="+repository+",image.tag="+tag).CombinedOutput(); err != nil {
+		"--set-string", "image.repository="+repository+",image.tag="+tag+",routingDelay="+os.Getenv("ROUTING_DELAY")).CombinedOutput(); err != nil {
 		t.Fatalf("helm upgrade: %v\n%s", err, out)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 // The tests' own kube-proxy goes by the name of the node w1, so they are a client in its zone.
 func TestReadsStayInTheirZone(t *testing.T) {
+	t.Parallel()
 	const own = "zone-w1"
 	c := newCluster(t, "zones", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Services.TrafficDistribution = new("PreferClose") })
 	reads := func(what string, right func(zones []string) bool) {
