@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strconv"
 	"sync"
@@ -114,6 +115,9 @@ func (l *Load) succeeded(cmd redis.Cmder) bool {
 	if cmd.Err() == nil {
 		return true
 	}
+	if errors.Is(cmd.Err(), errClosedByClient) {
+		return false
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failures = append(l.failures, fmt.Errorf("%s %v: %w", time.Now().Format(time.StampMilli), cmd.Args(), cmd.Err()))
@@ -198,6 +202,10 @@ func (l *Load) compare(key string, pushed, popped []string, unsurePops int) {
 	}
 }
 
+// errClosedByClient leaves a command's outcome open, but is no failure of the set. A minute after go-redis has read the slots, it
+// closes the connections to each node that no later reading has named. A node that MOVED has only just introduced is among them.
+var errClosedByClient = errors.New("the client has closed its own connection")
+
 // sendOnce hides the kind of a network error, so that the client does not repeat a write that may have been applied.
 type sendOnce struct{}
 
@@ -211,6 +219,9 @@ func (sendOnce) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, cmd redis.Cmder) error {
 		var reply redis.Error
 		err := next(ctx, cmd)
+		if errors.Is(err, net.ErrClosed) || errors.Is(err, redis.ErrClosed) {
+			return errClosedByClient
+		}
 		if err != nil && !errors.As(err, &reply) {
 			return errors.New("no reply: " + err.Error())
 		}
