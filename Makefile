@@ -38,7 +38,8 @@ WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdat
 
 TEST_STAGES = test-fast test-failover test-simulations
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
-MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short test-compat test-race
+MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short \
+	test-upgrade-short test-compat test-race
 CI_STAGES = $(MORE_STAGES) build lint lint-release simulate-short
 # The simulations only compute, on clocks of their own, so they can live on what the other stages leave idle.
 STAGES = go run ./hack/stages -meanwhile 'test-simulations simulate-short'
@@ -233,7 +234,10 @@ test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times th
 test-e2e: ## Faults on a real three-node Kubernetes, with a client that writes all the time
 	@mkdir -p dist/stages
 	hack/install-packages mkfs.ext4 mkfs.xfs
-	trap 'go tool test2json -p test/e2e <dist/e2e.log >dist/stages/$@.json' EXIT; $(SOME_EPISODES) RUNS=$(RUNS) hack/e2e | tee dist/e2e.log
+	$(call e2e-stage,$(SOME_EPISODES) RUNS=$(RUNS) hack/e2e -test.parallel 3)
+
+# e2e-stage runs a command line of hack/e2e, with a record for the report of hack/stages.
+e2e-stage = trap 'go tool test2json -p test/e2e <dist/$@.log >dist/stages/$@.json' EXIT; $(1) | tee dist/$@.log
 
 ##@ Long runs that need root
 .PHONY: soak
@@ -287,6 +291,11 @@ lint: ## gofmt, golangci-lint, shellcheck and lint-lines
 .PHONY: lint-lines
 lint-lines: ## In a second: new Go lines that mix && and ||, hide a statement in an if, or exceed 140 columns
 	@go run ./hack/plainlines
+
+# For the benchmarks that print figures and write no page.
+.PHONY: say-version
+say-version:
+	@echo "Measuring Lockstep $(VERSION)"
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench

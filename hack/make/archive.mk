@@ -11,5 +11,5 @@ test-stores: ## The archive against the emulators of Azure and Google, and 30 ra
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-archive
-bench-archive: ## The archiver's memory, pace and restore time at 300 MB and 3 GB, and with a month in a slow store
+bench-archive: say-version ## The archiver's memory, pace and restore time at 300 MB and 3 GB, and with a month in a slow store
 	go test -timeout 0 -run '^$$' -bench 'Archive|Month|Stream' -benchtime 1x ./test/archive

@@ -19,7 +19,7 @@ test-consistency-checks: ## CHECKS consistency checks under random commands and 
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-consistency-checks
-bench-consistency-checks: ## CPU, memory and latency of a consistency check with three million keys (two minutes, on an idle machine)
+bench-consistency-checks: say-version ## CPU, memory and latency of a consistency check with three million keys (two minutes, on an idle machine)
 	LOCKSTEP_TEST_PGO=auto go test -bench '^Benchmark(CPU|Memory|Latency)$$' -benchtime 1x ./test/bench/check
 
 # Earlier names.

@@ -7,7 +7,7 @@ test-compressed: ## The tests of crashes, partial resyncs and quorum with all li
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-links
-bench-links: ## Replication over a distance, with and without compression (two minutes, on an idle machine)
+bench-links: say-version ## Replication over a distance, with and without compression (two minutes, on an idle machine)
 	go test -run '^$$' -bench Distance -benchtime 1x ./test/managed
 
 # An earlier name, for the rows that it had.
@@ -16,5 +16,5 @@ bench-zones:
 	$(MAKE) bench-deployed DEPLOYED="-deployed.rows 'JSON.*peak'"
 
 .PHONY: bench-cache
-bench-cache: peer-valkey91 peer-redis86 ## Resident memory of a full cache, beside Valkey and Redis
+bench-cache: say-version peer-valkey91 peer-redis86 ## Resident memory of a full cache, beside Valkey and Redis
 	go test -bench . -benchtime 1x ./test/bench/cache

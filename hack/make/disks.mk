@@ -24,7 +24,7 @@ test-disks-short: ## The part of test-disks that CI runs
 
 ##@ Long runs that need root
 .PHONY: compare-disks
-compare-disks: ## How long writers wait on six kinds of disks, beside Valkey; RELEASE=COMMIT judges an earlier server; needs root (five minutes)
+compare-disks: say-version ## How long writers wait on six kinds of disks, beside Valkey; RELEASE=COMMIT judges an earlier server; needs root (five minutes)
 	hack/get-peer valkey91
 	hack/install-packages mkfs.ext4 mkfs.xfs strace
 	go test $(DISK_TESTS) -v -count=1 -parallel 18 -timeout 30m -run '^TestComparison' ./test/disks \
@@ -32,7 +32,7 @@ compare-disks: ## How long writers wait on six kinds of disks, beside Valkey; RE
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-disks
-bench-disks: ## The longest write during an AOF rewrite at 5 MB/s and at 60 IOPS, beside Valkey's; needs root
+bench-disks: say-version ## The longest write during an AOF rewrite at 5 MB/s and at 60 IOPS, beside Valkey's; needs root
 	hack/get-peer valkey91
 	hack/install-packages mkfs.ext4 mkfs.xfs
 	go test $(DISK_TESTS) -run '^$$' -bench . -benchtime 1x -timeout 30m ./test/disks

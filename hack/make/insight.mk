@@ -11,7 +11,7 @@ test-insight: ## top predicts ten resyncs; an older server is never given spec.m
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-insight
-bench-insight: peer-redis70 ## CPU, memory and latency of counting keys, its figures beside redis_exporter's, and the cost of the load profile
+bench-insight: say-version peer-redis70 ## CPU, memory and latency of counting keys, its figures beside redis_exporter's, and the cost of the load profile
 	hack/install-packages prometheus-redis-exporter
 	$(WITH_SERVER_BEFORE_INSIGHT) go test -run '^$$' -bench 'Keys|LoadProfile' -benchtime 1x ./test/bench/check
 

@@ -15,6 +15,11 @@ OPEN_VERSION = 4adef77
 test-compat: ## Whatever was released is still there, and its data directories and archives open whole
 	$(GO_TEST) ./test/compat -releases
 
+.PHONY: test-upgrade-short
+test-upgrade-short: ## A cluster of the last release gets the present operator and image under writes
+	@mkdir -p dist/stages
+	$(call e2e-stage,ROUTING_DELAY=3s UPGRADE_FROM=$(firstword $(RELEASED)) hack/e2e -test.run '^TestUpgradeOfOneCluster$$')
+
 ##@ Long runs that need root
 .PHONY: test-upgrade
 test-upgrade: ## Clusters and a set of the last releases get the present operator and image under writes; requests to older servers
@@ -32,7 +37,7 @@ PGO ?= off
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-compare
-bench-compare: ## CPU for GET and SET against the commit BASELINE, in alternation FOR 3m, with the noise of the comparison
+bench-compare: say-version ## CPU for GET and SET against the commit BASELINE, in alternation FOR 3m, with the noise of the comparison
 	old=$$(hack/released $(BASELINE)) && go -C "$$old" build -pgo=$(PGO) -buildvcs=false -o $(CURDIR)/dist/baseline ./cmd/lockstep-server
 	go build -pgo=$(PGO) -buildvcs=false -o dist/candidate ./cmd/lockstep-server
 	go run ./test/bench -baseline dist/baseline -server dist/candidate -for $(FOR)

@@ -18,7 +18,7 @@ test-e2e-leftovers: ## Sets and clusters on the local Kubernetes among the volum
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-moves
-bench-moves: peer-valkey91 peer-redis86 ## A move of slots and a shard's failover, beside Valkey and Redis (five minutes, on an idle machine)
+bench-moves: say-version peer-valkey91 peer-redis86 ## A move of slots and a shard's failover, beside Valkey and Redis (five minutes, on an idle machine)
 	$(WITH_APISERVER) go test -v -bench . -benchtime 1x ./test/bench/moves
 
 STORIES ?= 300

@@ -18,12 +18,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/servertest/peers"
+	"github.com/lockstep-db/lockstep/test/internal/provenance"
 )
 
 // parts are what can be measured, in this order.
@@ -178,14 +178,5 @@ func run(cfg config, ours string, others []string, save func(*report) error) (*r
 }
 
 func machine(others []string) string {
-	cpu := "unknown CPU"
-	if b, err := os.ReadFile("/proc/cpuinfo"); err == nil {
-		for line := range strings.Lines(string(b)) {
-			if name, ok := strings.CutPrefix(line, "model name"); ok {
-				cpu = strings.TrimSpace(strings.TrimLeft(name, "\t :"))
-				break
-			}
-		}
-	}
-	return fmt.Sprintf("%d cores, %s, %s, compared with %s.", runtime.NumCPU(), cpu, runtime.Version(), strings.Join(others, ", "))
+	return fmt.Sprintf("%s, compared with %s.", provenance.Describe(), strings.Join(others, ", "))
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/test/chaos"
+	"github.com/lockstep-db/lockstep/test/internal/provenance"
 )
 
 // measurements collects what the runs saw, for the summary at the end.
@@ -40,7 +41,7 @@ func printMeasurements() {
 	if len(m.order) == 0 {
 		return
 	}
-	fmt.Fprintln(os.Stdout, "\nTime without an acknowledged write, as the client saw it through the -rw service:")
+	fmt.Fprintf(os.Stdout, "\n%s. Time without an acknowledged write, as the client saw it through the -rw service:\n", provenance.Describe())
 	for _, fault := range m.order {
 		fmt.Fprintf(os.Stdout, "  %-34s %s; %d of %d acknowledged writes lost\n", fault, m.gaps[fault], m.lost[fault], m.acked[fault])
 	}

@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/prometheus/procfs"
+
+	"github.com/lockstep-db/lockstep/test/internal/provenance"
 )
 
 type report struct {
@@ -51,17 +52,12 @@ func (r *report) noteLoadAverage() {
 }
 
 func (r *report) conditions() string {
-	model, load := "unknown CPU", "unknown"
-	if fs, err := procfs.NewDefaultFS(); err == nil {
-		if cpus, err := fs.CPUInfo(); err == nil && len(cpus) > 0 {
-			model = cpus[0].ModelName
-		}
-	}
+	load := "unknown"
 	if len(r.busy) > 0 {
 		load = fmt.Sprintf("%.1f to %.1f", slices.Min(r.busy), slices.Max(r.busy))
 	}
-	return fmt.Sprintf("Measured once by `make bench-recovery` on %d cores (%s, %s), with data sets of %d MiB. "+
-		"Load average, the benchmark's own included: %s.\n", runtime.NumCPU(), model, runtime.Version(), r.size, load)
+	return fmt.Sprintf("Measured once by `make bench-recovery`, with %s, and data sets of %d MiB. "+
+		"Load average, the benchmark's own included: %s.\n", provenance.Describe(), r.size, load)
 }
 
 func (r *report) markdown() string {

@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
-	"github.com/prometheus/procfs"
+	"github.com/lockstep-db/lockstep/test/internal/provenance"
 )
 
 type metric struct {
@@ -45,18 +44,13 @@ func (p *page) table(title string, columns ...string) {
 }
 
 func (r *Report) conditions() string {
-	model, load := "unknown CPU", "unknown"
-	if fs, err := procfs.NewDefaultFS(); err == nil {
-		if cpus, err := fs.CPUInfo(); err == nil && len(cpus) > 0 {
-			model = cpus[0].ModelName
-		}
-	}
+	load := "unknown"
 	if len(r.busy) > 0 {
 		load = fmt.Sprintf("%.1f to %.1f", slices.Min(r.busy), slices.Max(r.busy))
 	}
-	return fmt.Sprintf("Measured by `make bench-deployed` on %d cores (%s, %s), in %d rounds of %v, and up to %d for noisy rows. Load average, the benchmark's own included: %s. "+
+	return fmt.Sprintf("Measured by `make bench-deployed`, with %s, in %d rounds of %v, and up to %d for noisy rows. Load average, the benchmark's own included: %s. "+
 		"Nodes are simulated: servers and clients are processes on one machine, without network delay.\n",
-		runtime.NumCPU(), model, runtime.Version(), r.Plan.Rounds, r.Plan.Burst, (1+r.Plan.Repeats)*r.Plan.Rounds, load)
+		provenance.Describe(), r.Plan.Rounds, r.Plan.Burst, (1+r.Plan.Repeats)*r.Plan.Rounds, load)
 }
 
 // Summary is the ratios, in Markdown.
