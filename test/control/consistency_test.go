@@ -1,13 +1,11 @@
 package control
 
 import (
-	"context"
 	"encoding/json"
 	"maps"
 	"os/exec"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 
@@ -105,12 +103,9 @@ func TestAReplicaThatDiffersIsFoundAndRepairedUnderWrites(t *testing.T) {
 	c.mergeSpec(`{"consistencyChecks": {"interval": "1m"}}`)
 	c.says(consistent, v1alpha1.ReasonSameData, "demo-1, demo-2, demo-3 had the same data")
 
-	ctx, stop := context.WithCancel(t.Context())
-	var w writer
-	var running sync.WaitGroup
-	defer running.Wait()
-	defer stop()
-	running.Go(func() { w.run(ctx, c.writers) })
+	j := c.newJudge()
+	defer j.verdict()
+	app := j.startApplication(10, writePace)
 
 	t.Log("the replica is excluded, and stays so through a restart; the pause holds its repair up")
 	c.mergeSpec(`{"paused": true, "consistencyChecks": {"disabled": true}}`)
@@ -132,10 +127,7 @@ func TestAReplicaThatDiffersIsFoundAndRepairedUnderWrites(t *testing.T) {
 	c.readersGoTo("demo-ro", "demo-2", "demo-3")
 	c.mustHold("demo-3", "secret:key", "right")
 	c.verify("demo", 0, "Done")
-	stop()
-	running.Wait()
-	c.mustHoldAll(w.count())
-	t.Logf("%d writes; the longest gap was %v", w.count(), w.longest)
+	app.mustBeOnAllInstances(c)
 
 	o := c.ready()
 	if !maps.Equal(pods, c.podsByUID()) || o.Status.Epoch != epoch {

@@ -21,8 +21,8 @@ var (
 	helm4 = flag.String("helm4", "", "the path of Helm 4")
 )
 
-// application is a chart that depends on lockstep-cluster. The value broken adds an object that the API server refuses.
-var application = fstest.MapFS{
+// applicationChart is a chart that depends on lockstep-cluster. The value broken adds an object that the API server refuses.
+var applicationChart = fstest.MapFS{
 	"Chart.yaml": {Data: []byte(`{apiVersion: v2, name: shop, version: 1.0.0,
   dependencies: [{name: lockstep-cluster, alias: redis, version: ">=0.5.0"}]}`)},
 	"values.yaml": {Data: []byte(`{greeting: hello, broken: false, redis: {name: demo, spec: {instances: 1}}}`)},
@@ -65,7 +65,7 @@ func TestHelmDoesNoHarm(t *testing.T) {
 func newRelease(t *testing.T, helm, values string) *release {
 	r := &release{world: newWorld(t, habits{}), helm: helm, chart: t.TempDir(), home: t.TempDir()}
 	r.values = filepath.Join(r.home, "values.yaml")
-	r.succeeds(os.CopyFS(r.chart, application))
+	r.succeeds(os.CopyFS(r.chart, applicationChart))
 	r.succeeds(os.CopyFS(filepath.Join(r.chart, "charts/lockstep-cluster"), os.DirFS("../../charts/lockstep-cluster")))
 	r.succeeds(os.WriteFile(r.values, []byte(values), 0o600))
 	r.succeeds(os.WriteFile(filepath.Join(r.home, "kubeconfig"), stage.api.Kubeconfig, 0o600))

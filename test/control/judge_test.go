@@ -3,6 +3,7 @@ package control
 import (
 	"context"
 	"net"
+	"strconv"
 	"sync"
 	"syscall"
 	"time"
@@ -18,6 +19,8 @@ type judge struct {
 	c        *cluster
 	recorder *robustness.Recorder
 	stop     func() // returns when the writers have ended
+
+	applications int // how many were started
 }
 
 // newJudge waits until the cluster is healthy and has acknowledged a write. The test defers verdict, which needs the test's context.
@@ -30,7 +33,8 @@ func (c *cluster) newJudge() *judge {
 	}
 	ctx, cancel := context.WithCancel(c.t.Context())
 	var running sync.WaitGroup
-	j := &judge{c, robustness.NewRecorder(ctx, robustness.Episode{Kind: kind}, o.Status.Voters), func() { cancel(); running.Wait() }}
+	recorder := robustness.NewRecorder(ctx, robustness.Episode{Kind: kind}, o.Status.Voters)
+	j := &judge{c: c, recorder: recorder, stop: func() { cancel(); running.Wait() }}
 	c.t.Cleanup(j.stop)
 	j.recorder.Saw(robustness.StatusOf(&o.Status))
 	target := robustness.Target{Password: c.password(), DialInstance: func(ctx context.Context, name string) (net.Conn, error) {
@@ -65,6 +69,18 @@ func (j *judge) strike(name string, signal syscall.Signal, effect robustness.Eff
 	end = j.recorder.Begin(robustness.Fault{Name: name + " is " + string(effect), Impairs: []string{name}, Effect: effect})
 	j.c.succeeds(j.c.kubelet.signal(name, signal))
 	return end
+}
+
+// startApplication starts a client that writes through the Service, and whose writes the verdict covers too.
+func (j *judge) startApplication(valueBytes int, pace time.Duration) *application {
+	j.c.t.Helper()
+	j.applications++
+	app := j.c.startApplication(j.recorder, robustness.Application{
+		Name: strconv.Itoa(j.applications), Routes: []robustness.Route{j.c.route()}, ValueBytes: valueBytes, Pace: pace, Timeout: patience,
+	})
+	stopOthers := j.stop
+	j.stop = func() { app.stop(); stopOthers() }
+	return app
 }
 
 // verdict also looks for a second primary if the test has failed. Only a healthy cluster can tell what is lost.

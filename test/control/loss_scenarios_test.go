@@ -15,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
+	"github.com/lockstep-db/lockstep/test/internal/robustness"
 )
 
 // These scenarios fail when the bound is broken, or a client gets an error that it should not get. Pauses depend on the
@@ -36,7 +37,7 @@ func TestLossScenarios(t *testing.T) {
 	for _, scenario := range []struct {
 		name string
 		spec v1alpha1.LockstepClusterSpec
-		play func(*cluster)
+		play func(*cluster, *judge)
 	}{
 		{"frozen replicas", bounded, (*cluster).freezeReplicasBriefly},
 		{"cut-off replicas", bounded, (*cluster).cutReplicasOff},
@@ -55,7 +56,9 @@ func TestLossScenarios(t *testing.T) {
 			c := newNamespace(t)
 			c.kubelet.bindsSource = true
 			c.create(scenario.spec)
-			scenario.play(c.start())
+			j := c.start().newJudge()
+			defer j.verdict()
+			scenario.play(c, j)
 		})
 	}
 	t.Run("shards", func(t *testing.T) {
@@ -65,9 +68,9 @@ func TestLossScenarios(t *testing.T) {
 	})
 }
 
-func (c *cluster) freezeReplicasBriefly() {
+func (c *cluster) freezeReplicasBriefly(j *judge) {
 	o := c.bounded()
-	client := c.record("key", 1000, time.Millisecond)
+	client := j.startApplication(1000, time.Millisecond)
 	c.signalAll(syscall.SIGSTOP, replicasOf(o)...)
 	time.Sleep(3 * time.Second) // the fault
 	c.signalAll(syscall.SIGCONT, replicasOf(o)...)
@@ -78,56 +81,58 @@ func (c *cluster) freezeReplicasBriefly() {
 }
 
 // overdue cuts the replicas off, and returns when the primary has refused writes.
-func (c *cluster) overdue(o *v1alpha1.LockstepCluster, client *recorder) (cut time.Time, mend func()) {
+func (c *cluster) overdue(o *v1alpha1.LockstepCluster, client *application) (cut time.Duration, mend func()) {
 	c.t.Helper()
 	mend = c.kubelet.limitLinks(0, o.Status.Primary, replicasOf(o)...)
-	cut = time.Now()
+	cut = client.recorder.Now()
 	client.isRefused("NOREPLICAS")
 	client.mustHaveStoppedWithin(testBound, cut)
 	return cut, mend
 }
 
-func (c *cluster) cutReplicasOff() {
+func (c *cluster) cutReplicasOff(j *judge) {
 	o := c.bounded()
-	client := c.record("key", 100, 5*time.Millisecond)
+	client := j.startApplication(100, 5*time.Millisecond)
 	cut, mend := c.overdue(o, client)
 	reader := c.clientOf(o.Status.Primary)
-	for pace := time.Tick(100 * time.Millisecond); time.Since(cut) < *lossFaults; <-pace {
-		c.succeeds(reader.Get(c.t.Context(), "key:1").Err())
+	writes, _ := client.seen()
+	for pace := time.Tick(100 * time.Millisecond); j.recorder.Now()-cut < *lossFaults; <-pace {
+		c.succeeds(reader.Get(c.t.Context(), writes[0].Key).Err())
 	}
 	client.mustHaveStoppedWithin(testBound, cut)
-	writes, _ := client.seen()
 	mend()
 	c.eventually("a replica has caught up", func(*v1alpha1.LockstepCluster) bool {
-		last := "EXISTS " + writes[len(writes)-1].key
+		last := "EXISTS " + writes[len(writes)-1].Key
 		one, _ := c.command(c.kubelet.clientAddress(replicasOf(o)[0]), last)
 		other, _ := c.command(c.kubelet.clientAddress(replicasOf(o)[1]), last)
 		return one == ":1" || other == ":1"
 	})
-	caughtUp := time.Now()
-	c.t.Logf("writes resumed %v after a replica had caught up", client.goesOn().Sub(caughtUp))
+	caughtUp := j.recorder.Now()
+	c.t.Logf("writes resumed %v after a replica had caught up", client.goesOn()-caughtUp)
 	client.mustHaveLostNothing()
 }
 
-func (c *cluster) loseVolume(name string) {
+func (c *cluster) loseVolume(j *judge, name string) (end func()) {
 	c.t.Helper()
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: desired.ClaimName(name)}}
 	c.succeeds(stage.client.Delete(c.t.Context(), claim))
-	c.signalAll(syscall.SIGKILL, name)
+	end = j.strike(name, syscall.SIGKILL, robustness.VolumeLost)
 	c.succeeds(stage.client.Delete(c.t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}}))
+	return end
 }
 
-func (c *cluster) loseVolumeWithUnsafeWrites() {
-	for round := range 2 {
+func (c *cluster) loseVolumeWithUnsafeWrites(j *judge) {
+	for range 2 {
 		o := c.bounded()
-		client := c.record(fmt.Sprint(round), 100, 5*time.Millisecond)
+		client := j.startApplication(100, 5*time.Millisecond)
 		_, mend := c.overdue(o, client)
-		c.loseVolume(o.Status.Primary)
+		end := c.loseVolume(j, o.Status.Primary)
 		report := c.failedOver(o.Status.Epoch)
+		end()
 		mend()
 		client.goesOn()
 		client.stop()
-		lost := client.missingOn(c.ready().Status.Primary)
+		lost := client.missingOn(c, c.ready().Status.Primary)
 		if len(lost) == 0 || spanOf(lost) > testBound || report.MillisLost == nil {
 			c.t.Fatalf("%d writes of %v are lost, want some within %v, and their span in the report: %s",
 				len(lost), spanOf(lost), testBound, show(report))
@@ -140,13 +145,13 @@ func (c *cluster) loseVolumeWithUnsafeWrites() {
 	}
 }
 
-func (c *cluster) halveLinks() {
+func (c *cluster) halveLinks(j *judge) {
 	const valueBytes, pace = 10_000, 5 * time.Millisecond
 	c.mergeSpec(`{"replication": {"compression": "Never"}}`)
 	c.upToDate()
 	o := c.bounded()
 	resyncs := c.fullResyncs(o.Status.Primary)
-	client := c.record("key", valueBytes, pace)
+	client := j.startApplication(valueBytes, pace)
 	c.kubelet.limitLinks(valueBytes*int(time.Second/pace)/2, o.Status.Primary, replicasOf(o)...)
 	time.Sleep(*lossFaults) // the fault
 	client.mustHaveLostNothing()
@@ -158,10 +163,10 @@ func (c *cluster) halveLinks() {
 	c.t.Logf("%d writes in %v; the longest pause was %v", len(writes), spanOf(writes), client.longestPause())
 }
 
-func (c *cluster) leaveOnlyAStaleReplica() {
+func (c *cluster) leaveOnlyAStaleReplica(j *judge) {
 	o := c.bounded()
 	stale, current := replicasOf(o)[0], replicasOf(o)[1]
-	client := c.record("key", 100, 5*time.Millisecond)
+	client := j.startApplication(100, 5*time.Millisecond)
 	mend := c.kubelet.limitLinks(0, o.Status.Primary, stale)
 	time.Sleep(2 * testBound) // the fault
 	c.signalAll(syscall.SIGSTOP, current, o.Status.Primary)
@@ -175,9 +180,9 @@ func (c *cluster) leaveOnlyAStaleReplica() {
 	client.mustHaveLostNothing()
 }
 
-func (c *cluster) killPrimaryThreeTimes() {
+func (c *cluster) killPrimaryThreeTimes(j *judge) {
 	o := c.bounded()
-	client := c.record("key", 100, 5*time.Millisecond)
+	client := j.startApplication(100, 5*time.Millisecond)
 	cut, mend := c.overdue(o, client)
 	c.staleReplicas()
 	for range 3 {
@@ -193,9 +198,9 @@ func (c *cluster) killPrimaryThreeTimes() {
 	client.mustHaveLostNothing()
 }
 
-func (c *cluster) moveAndUpdate() {
+func (c *cluster) moveAndUpdate(j *judge) {
 	o := c.bounded()
-	client := c.record("key", 100, time.Millisecond)
+	client := j.startApplication(100, time.Millisecond)
 	c.annotate(v1alpha1.AnnotationSwitchover, replicasOf(o)[0])
 	c.failedOver(o.Status.Epoch)
 	epoch := c.bounded().Status.Epoch
@@ -209,11 +214,11 @@ func (c *cluster) moveAndUpdate() {
 	c.t.Logf("the longest pause, with the update, was %v", client.longestPause())
 }
 
-func (c *cluster) runLongScript() {
+func (c *cluster) runLongScript(j *judge) {
 	c.mergeSpec(`{"config": {"busy-reply-threshold": "60000"}}`) // so that the other client waits, and gets no BUSY
 	c.upToDate()
 	o := c.bounded()
-	client := c.record("key", 100, 5*time.Millisecond)
+	client := j.startApplication(100, 5*time.Millisecond)
 	const script = `redis.call("SET", KEYS[1], "1") local start = os.clock()
 		while os.clock() - start < 10 do end return redis.call("SET", KEYS[1], "2")`
 	c.succeeds(c.clientOf(o.Status.Primary).Eval(c.t.Context(), script, []string{"scripted"}).Err())
@@ -222,24 +227,27 @@ func (c *cluster) runLongScript() {
 }
 
 // killDuringChanges changes the promise while the replicas are cut off, so that only weaker promises can come into force.
-func (c *cluster) killDuringChanges() {
-	for step, durability := range []string{
+func (c *cluster) killDuringChanges(j *judge) {
+	// The judge knows only one promise. So the judge gets the weakest, and each step is held to the claims of the status below.
+	j.recorder.Change(func(record *robustness.Record) { record.Episode.Kind.MaxLoss = 0 })
+	for _, durability := range []string{
 		`{"maxLoss": "2s"}`, `{"mode": "Quorum"}`, `{"mode": "Async", "maxLoss": "3s"}`, `{"maxLoss": null}`, `{"maxLoss": "5s"}`,
 	} {
 		o := c.ready()
-		client := c.record(fmt.Sprint(step), 100, 5*time.Millisecond)
+		client := j.startApplication(100, 5*time.Millisecond)
 		mend := c.kubelet.limitLinks(0, o.Status.Primary, replicasOf(o)...)
 		time.Sleep(testBound + time.Second) // the fault
 		c.mergeSpec(`{"durability": ` + durability + `}`)
 		before := c.eventually("the operator has seen the change", func(o *v1alpha1.LockstepCluster) bool {
 			return o.Status.ObservedGeneration == o.Generation
 		})
-		c.loseVolume(o.Status.Primary)
+		end := c.loseVolume(j, o.Status.Primary)
 		report := c.failedOver(o.Status.Epoch)
+		end()
 		mend()
 		client.goesOn()
 		client.stop()
-		lost := client.missingOn(c.upToDate().Status.Primary)
+		lost := client.missingOn(c, c.upToDate().Status.Primary)
 		bound := before.Status.LossBound
 		c.t.Logf("%s: %d writes of %v are lost; the status had the bound %v, and %d sync replicas",
 			durability, len(lost), spanOf(lost), bound, before.Status.SyncReplicas)
@@ -255,12 +263,12 @@ func (c *cluster) killDuringChanges() {
 	}
 }
 
-func (c *cluster) rollBackAndUpgrade() {
+func (c *cluster) rollBackAndUpgrade(j *judge) {
 	if os.Getenv(oldServerVariable) == "" {
 		c.t.Skip("needs a server of the last release in " + oldServerVariable + ": run make test-loss")
 	}
 	c.bounded()
-	client := c.record("key", 100, 5*time.Millisecond)
+	client := j.startApplication(100, 5*time.Millisecond)
 	for _, image := range []string{`"` + oldImage + `"`, "null"} {
 		epoch := c.get().Status.Epoch
 		c.mergeSpec(`{"image": ` + image + `}`)
@@ -278,9 +286,9 @@ func (c *cluster) rollBackAndUpgrade() {
 	c.t.Logf("%d errors, first %q; the longest pause was %v", len(errors), errors[:min(3, len(errors))], client.longestPause())
 }
 
-func (c *cluster) killPrimaryOfStaleReplicas() {
+func (c *cluster) killPrimaryOfStaleReplicas(j *judge) {
 	o := c.ready()
-	client := c.record("key", 100, 5*time.Millisecond)
+	client := j.startApplication(100, 5*time.Millisecond)
 	mend := c.kubelet.limitLinks(0, o.Status.Primary, replicasOf(o)...)
 	time.Sleep(*lossFaults / 2) // the fault
 	c.staleReplicas()
@@ -290,13 +298,13 @@ func (c *cluster) killPrimaryOfStaleReplicas() {
 	}
 	client.goesOn()
 	client.stop()
-	if lost := client.missingOn(o.Status.Primary); len(lost) > 0 {
+	if lost := client.missingOn(c, o.Status.Primary); len(lost) > 0 {
 		c.t.Errorf("%d acknowledged writes are lost", len(lost))
 	}
 
 	c.t.Log("The primary hangs, and a person promotes a replica at once.")
 	epoch := c.get().Status.Epoch
-	c.signalAll(syscall.SIGSTOP, o.Status.Primary)
+	j.strike(o.Status.Primary, syscall.SIGSTOP, robustness.Silent)
 	c.says(v1alpha1.ConditionPrimaryAvailable, v1alpha1.ReasonElectionInProgress,
 		fmt.Sprintf("%s=%d", v1alpha1.AnnotationAcceptLoss, epoch))
 	c.t.Log(inWords(c.get()))
@@ -307,17 +315,17 @@ func (c *cluster) killPrimaryOfStaleReplicas() {
 	report := c.eventually("the report is corrected", func(o *v1alpha1.LockstepCluster) bool {
 		return strings.Contains(o.Status.LastFailover.BytesLostExplanation, "came back")
 	}).Status.LastFailover
-	span := spanOf(client.missingOn(report.To))
+	span := spanOf(client.missingOn(c, report.To))
 	if report.MillisLost == nil || (time.Duration(*report.MillisLost)*time.Millisecond-span).Abs() > time.Second {
 		c.t.Errorf("writes of %v are lost, and the report is %+v", span, report)
 	}
 }
 
-func (c *cluster) killPrimaryOfCurrentReplicas() {
+func (c *cluster) killPrimaryOfCurrentReplicas(j *judge) {
 	o := c.ready()
-	client := c.record("key", 100, 5*time.Millisecond)
+	client := j.startApplication(100, 5*time.Millisecond)
 	time.Sleep(*lossFaults / 2) // until there are old writes
-	c.signalAll(syscall.SIGKILL, o.Status.Primary)
+	j.strike(o.Status.Primary, syscall.SIGKILL, robustness.Killed)
 	if report := c.failedOver(o.Status.Epoch); report.To == o.Status.Primary {
 		c.t.Errorf("the election has waited for %s", report.To)
 	}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/test/internal/robustness"
 )
 
 // What a failover loses. loss_scenarios_test.go has the scenarios that take minutes.
@@ -58,11 +59,13 @@ func (c *cluster) staleReplicas() {
 func TestAStaleReplicaDoesNotReplaceAPrimaryThatRestarts(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	j := c.newJudge()
+	defer j.verdict()
 	o := c.ready()
 	c.signalAll(syscall.SIGSTOP, replicasOf(o)...)
 	// More than the sockets hold, so that the replicas do not find it there when they wake.
 	c.succeeds(c.clientOf(o.Status.Primary).Set(t.Context(), "large", strings.Repeat("v", 30<<20), 0).Err())
-	client := c.record("key", 10, 20*time.Millisecond)
+	client := j.startApplication(10, 20*time.Millisecond)
 	c.staleReplicas()
 	c.signalAll(syscall.SIGKILL, o.Status.Primary)
 	c.signalAll(syscall.SIGCONT, replicasOf(o)...)
@@ -115,10 +118,12 @@ func TestTwoInstancesStopWritesAtTheBound(t *testing.T) {
 	const bound = 2 * time.Second
 	c := newCluster(t, boundedSpec(2, bound))
 	o := c.bounded()
-	client := c.record("key", 10, 10*time.Millisecond)
+	j := c.newJudge()
+	defer j.verdict()
+	client := j.startApplication(10, 10*time.Millisecond)
 	reader := c.clientOf(o.Status.Primary).Conn()
 	c.signalAll(syscall.SIGSTOP, replicasOf(o)...)
-	frozen := time.Now()
+	frozen := j.recorder.Now()
 	c.succeeds(reader.Set(t.Context(), "own", "write", 0).Err())
 	client.isRefused("NOREPLICAS")
 	client.mustHaveStoppedWithin(bound, frozen)
@@ -129,22 +134,9 @@ func TestTwoInstancesStopWritesAtTheBound(t *testing.T) {
 	c.signalAll(syscall.SIGCONT, replicasOf(o)...)
 	client.goesOn()
 
-	c.signalAll(syscall.SIGKILL, c.bounded().Status.Primary)
+	j.strike(c.bounded().Status.Primary, syscall.SIGKILL, robustness.Killed)
 	if report := c.failedOver(o.Status.Epoch); report.AcknowledgedWritesKept {
 		t.Errorf("the report claims as much as in mode Quorum: %s", show(report))
 	}
 	client.goesOn()
-}
-
-// mustHaveStoppedWithin fails if the writes that were acknowledged since a fault span more than a bound.
-func (r *recorder) mustHaveStoppedWithin(bound time.Duration, fault time.Time) {
-	r.c.t.Helper()
-	writes, _ := r.seen()
-	for len(writes) > 0 && writes[0].sent.Before(fault) {
-		writes = writes[1:]
-	}
-	r.c.t.Logf("after the fault, writes were acknowledged for %v", spanOf(writes))
-	if spanOf(writes) > bound {
-		r.c.t.Errorf("that is more than the bound, %v", bound)
-	}
 }

@@ -1,10 +1,8 @@
 package control
 
 import (
-	"context"
 	"math/rand/v2"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -88,20 +86,11 @@ func TestAStandbyIsPromotedAsPlannedAndThenByForce(t *testing.T) {
 	west.awaitStandby(v1alpha1.ReasonInStep)
 	west.mustRefuseAsStandby()
 
-	ctx, stop := context.WithCancel(t.Context())
-	var w writer
-	var running sync.WaitGroup
-	defer running.Wait()
-	defer stop()
-	running.Go(func() { w.run(ctx, east.writers, west.writers) })
-	writeOn := func() {
-		before := w.count()
-		east.eventually("the writer goes on", func(*v1alpha1.LockstepCluster) bool { return w.count() > before+50 })
-	}
-	writeOn()
+	app := east.startMigratingApplication(east.route(), west.route())
+	app.writesMore(50)
 	east.failOver()
 	west.failOver()
-	writeOn()
+	app.writesMore(50)
 	east.ready()
 
 	t.Log("a planned promotion waits while the source takes writes")
@@ -125,12 +114,11 @@ func TestAStandbyIsPromotedAsPlannedAndThenByForce(t *testing.T) {
 	if st := west.ready().Status.Standby; st.Promotion != v1alpha1.PromotePlanned {
 		t.Errorf("after a planned promotion: %+v", st)
 	}
-	writeOn()
-	stop()
-	running.Wait()
+	app.writesMore(50)
+	app.stop()
 	east.awaitStandby(v1alpha1.ReasonInStep)
-	west.mustHoldAll(w.count())
-	east.mustHoldAll(w.count())
+	app.mustBeOnAllInstances(west)
+	app.mustBeOnAllInstances(east)
 
 	t.Log("a forced promotion reports its loss")
 	toWest.Close()

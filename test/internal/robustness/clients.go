@@ -42,7 +42,13 @@ func (r *Recorder) RunClients(ctx context.Context, t Target) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	running.Go(func() { r.WriteAtInstances(ctx, t) })
-	w := &writer{recorder: r, target: t, client: AtService, timeout: serviceTimeout}
+	w := &writer{
+		recorder: r, identity: Request{Client: AtService}, pace: pace, timeout: serviceTimeout,
+		dial: func(ctx context.Context) (net.Conn, string, error) {
+			conn, err := dialService(ctx, t.Writers)
+			return conn, t.Password, err
+		},
+	}
 	running.Go(func() { repeat(ctx, retryPause, w.session) })
 	running.Go(func() { repeat(ctx, 2*retryPause, func(ctx context.Context) { r.read(ctx, t) }) })
 	running.Go(func() { r.holdLock(ctx, t) })
@@ -58,7 +64,13 @@ func (r *Recorder) WriteAtInstances(ctx context.Context, t Target) {
 	var instances []string
 	r.Change(func(record *Record) { instances = record.Instances })
 	for _, name := range instances {
-		w := &writer{recorder: r, target: t, client: AtInstance, instance: name, timeout: 2 * longestWait}
+		w := &writer{
+			recorder: r, identity: Request{Client: AtInstance, Instance: name}, pace: pace, timeout: 2 * longestWait,
+			dial: func(ctx context.Context) (net.Conn, string, error) {
+				conn, err := t.DialInstance(ctx, name)
+				return conn, t.Password, err
+			},
+		}
 		running.Go(func() { repeat(ctx, retryPause, w.session) })
 	}
 	running.Wait()
@@ -110,21 +122,23 @@ func ended(q Request, err error) Request {
 
 // writer sends each write once. One goroutine owns it.
 type writer struct {
-	recorder *Recorder
-	target   Target
-	client   Client
-	instance string
-	timeout  time.Duration
-	writes   int
-	tag      int // of its keys. In a shard, the writer goes on to the next tag until a slot is the shard's.
+	recorder      *Recorder
+	identity      Request // the fields that all of the writer's requests have
+	dial          func(context.Context) (conn net.Conn, password string, err error)
+	value         string
+	pace, timeout time.Duration
+
+	writes int
+	tag    int // of its keys. In a shard, the writer goes on to the next tag until a slot is the shard's.
 }
 
 // session writes on one connection, until a write fails.
 func (w *writer) session(ctx context.Context) {
-	dialed := w.recorder.Now()
-	conn, err := w.dial(ctx)
-	if w.client == AtService && errors.Is(err, syscall.ECONNREFUSED) {
-		w.recorder.add(ended(Request{Client: w.client, Sent: dialed}, err))
+	q := w.identity
+	q.Sent = w.recorder.Now()
+	conn, password, err := w.dial(ctx)
+	if q.Client == AtService && errors.Is(err, syscall.ECONNREFUSED) {
+		w.recorder.add(ended(q, err))
 	}
 	if err != nil {
 		return
@@ -132,11 +146,10 @@ func (w *writer) session(ctx context.Context) {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	c := respclient.New(conn, 4096)
-	if _, err := ask(c, serviceTimeout, "AUTH", w.target.Password); err != nil {
+	if _, err := ask(c, serviceTimeout, "AUTH", password); err != nil {
 		return
 	}
-	q := Request{Client: w.client, Instance: w.instance}
-	if w.client == AtInstance {
+	if q.Client == AtInstance {
 		q.History = awaitLead(ctx, c)
 		if q.History == "" {
 			return
@@ -144,25 +157,21 @@ func (w *writer) session(ctx context.Context) {
 	}
 	for ctx.Err() == nil {
 		w.writes++
-		q.Key, q.Sent = fmt.Sprintf("{%d}%s:%s:%d", w.tag, w.client, w.instance, w.writes), w.recorder.Now()
+		q.Key, q.Sent = fmt.Sprintf("{%d}%s:%s:%d", w.tag, q.Client, q.Instance+q.Application, w.writes), w.recorder.Now()
 		w.recorder.send(q)
-		_, err := ask(c, w.timeout, "SET", q.Key, "", "PX", strconv.FormatInt(keyLife.Milliseconds(), 10))
+		_, err := ask(c, w.timeout, "SET", q.Key, w.value, "PX", strconv.FormatInt(keyLife.Milliseconds(), 10))
+		if stopped := err != nil && ctx.Err() != nil; stopped && q.Application != "" {
+			return // a test counts an application's errors, and this one is the test's own doing
+		}
 		done := ended(q, err)
 		if strings.HasPrefix(done.Error, "MOVED") {
 			w.tag++
 		}
 		w.recorder.add(done)
-		if err != nil || !rest(ctx, pace) {
+		if err != nil || !rest(ctx, w.pace) {
 			return
 		}
 	}
-}
-
-func (w *writer) dial(ctx context.Context) (net.Conn, error) {
-	if w.client == AtInstance {
-		return w.target.DialInstance(ctx, w.instance)
-	}
-	return dialService(ctx, w.target.Writers)
 }
 
 // awaitLead returns the replication ID of a server as soon as the server calls itself a primary; empty if the connection ends.

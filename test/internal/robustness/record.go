@@ -111,6 +111,8 @@ type Request struct {
 	// Instance and History name the server of an AtInstance, and the replication ID under which that server has led.
 	Instance string `json:",omitempty"`
 	History  string `json:",omitempty"`
+	// Application is the name of the Application that has sent the request, if one has.
+	Application string `json:",omitempty"`
 	// Ran is when the server has executed a write, and 0 if the final data lacks the write.
 	Ran time.Duration `json:",omitempty"`
 }
