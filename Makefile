@@ -39,7 +39,7 @@ WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdat
 TEST_STAGES = test-fast test-failover test-simulations
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
 MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short \
-	test-upgrade-short test-compat test-race
+	test-upgrade-short test-compat test-race-short
 CI_STAGES = $(MORE_STAGES) build lint lint-release simulate-short
 # The simulations only compute, on clocks of their own, so they can live on what the other stages leave idle.
 STAGES = go run ./hack/stages -meanwhile 'test-simulations simulate-short'
@@ -86,7 +86,7 @@ ci-caches:
 	for commit in $(RELEASED) $(OLD_VERSION); do hack/released $$commit; done
 	for commit in $(ARCHIVING); do hack/released $$commit lockstep-archiver; done
 	go test -count=1 -pgo=off -run '^Test(Flags|GoNames)$$' ./test/compat -releases
-	CGO_ENABLED=1 go list -race -test -deps -export -f '{{""}}' $(RACE_PACKAGES)
+	CGO_ENABLED=1 go list -race -test -deps -export -f '{{""}}' $(SHORT_RACE_PACKAGES)
 	GOGC=100 $(MAKE) lint lint-release
 
 # On macOS and Windows, only the plugin and lockstep-copy.
@@ -202,13 +202,21 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 ONE_GOROUTINE = command.* dataset store.* rdb lua script log $(addprefix internal/,compression.* contenthash expiry export keystats)
 # Package controllers takes long, so it must not begin last.
 RACE_PACKAGES = $$(go list ./controllers/... ./server/... ./test/server/... ./internal/... ./api/... | grep -v $(ONE_GOROUTINE:%=-e '/server/%$$'))
+# These move so much data that they take half of the race detector's time. The tests of server and of replication reach most of their code.
+MUCH_DATA = api/instance internal/keycopy server/check server/snapshot $(addprefix test/server/,connections moves persistence)
+SHORT_RACE_PACKAGES = $$(printf '%s\n' $(RACE_PACKAGES) | grep -v $(MUCH_DATA:%=-e '/lockstep/%$$'))
 # The random histories of the sizing simulation, which test-simulations has played.
 SKIP_HISTORIES = -skip '^TestHistories(OfASet)?$$'
+RACE_TEST = KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(SKIP_HISTORIES)
 
-##@ Stages of CI, some of which need root
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
-	KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(SKIP_HISTORIES) $(RACE_PACKAGES)
+	$(RACE_TEST) $(RACE_PACKAGES)
+
+##@ Stages of CI, some of which need root
+.PHONY: test-race-short
+test-race-short: ## The race detector, without the packages whose tests move much data
+	$(RACE_TEST) $(SHORT_RACE_PACKAGES)
 
 # test/control takes as long as all others together, so it begins first. CI fails if a package that needs an API server
 # is missing here, because its tests then run in no stage.

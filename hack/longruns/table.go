@@ -27,6 +27,7 @@ var table = []run{
 	{target: "simulate-sizing", minutes: 15, areas: after(sizing)},
 	{target: "test-availability", minutes: 10, areas: after(server, operator, simulation)},
 	{target: "test-guarantees", minutes: 15, areas: after(server, operator, shards, simulation)},
+	{target: "test-race", minutes: 15, areas: after(server, operator, backups, shards, serverTests)},
 	{target: "crashes", minutes: 30, areas: after(server, disks, serverTests), settings: "CRASHES"},
 	{target: "differential", minutes: 3, areas: after(server), settings: "SECONDS"},
 	{target: "newest", minutes: 10, areas: after(server, serverTests)},
