@@ -38,8 +38,7 @@ WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdat
 
 TEST_STAGES = test-fast test-failover test-simulations
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
-MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short \
-	test-upgrade-short test-compat test-race-short
+MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short test-upgrade-short test-compat test-race-short
 CI_STAGES = $(MORE_STAGES) build lint lint-release simulate-short
 # The simulations only compute, on clocks of their own, so they can live on what the other stages leave idle.
 STAGES = go run ./hack/stages -meanwhile 'test-simulations simulate-short'

@@ -19,6 +19,7 @@ jobs:
         - simulate-sizing
         - test-availability
         - test-guarantees
+        - test-race
         - crashes
         - differential
         - newest
