@@ -40,7 +40,8 @@ func TestLossScenarios(t *testing.T) {
 		play func(*cluster, *judge)
 	}{
 		{"frozen replicas", bounded, (*cluster).freezeReplicasBriefly},
-		{"cut-off replicas", bounded, (*cluster).cutReplicasOff},
+		{"the only replica is cut off", boundedSpec(2, testBound), (*cluster).cutOnlyReplicaOff},
+		{"both replicas are cut off", bounded, (*cluster).cutBothReplicasOff},
 		{"lost volume", bounded, (*cluster).loseVolumeWithUnsafeWrites},
 		{"slow links", bounded, (*cluster).halveLinks},
 		{"only a stale replica is left", bounded, (*cluster).leaveOnlyAStaleReplica},
@@ -90,7 +91,8 @@ func (c *cluster) overdue(o *v1alpha1.LockstepCluster, client *application) (cut
 	return cut, mend
 }
 
-func (c *cluster) cutReplicasOff(j *judge) {
+// cutOnlyReplicaOff leaves no instance that could replace the primary.
+func (c *cluster) cutOnlyReplicaOff(j *judge) {
 	o := c.bounded()
 	client := j.startApplication(100, 5*time.Millisecond)
 	cut, mend := c.overdue(o, client)
@@ -101,15 +103,30 @@ func (c *cluster) cutReplicasOff(j *judge) {
 	}
 	client.mustHaveStoppedWithin(testBound, cut)
 	mend()
-	c.eventually("a replica has caught up", func(*v1alpha1.LockstepCluster) bool {
-		last := "EXISTS " + writes[len(writes)-1].Key
-		one, _ := c.command(c.kubelet.clientAddress(replicasOf(o)[0]), last)
-		other, _ := c.command(c.kubelet.clientAddress(replicasOf(o)[1]), last)
-		return one == ":1" || other == ":1"
+	c.eventually("the replica has caught up", func(*v1alpha1.LockstepCluster) bool {
+		reply, _ := c.command(c.kubelet.clientAddress(replicasOf(o)[0]), "EXISTS "+writes[len(writes)-1].Key)
+		return reply == ":1"
 	})
 	caughtUp := j.recorder.Now()
-	c.t.Logf("writes resumed %v after a replica had caught up", client.goesOn()-caughtUp)
+	c.t.Logf("writes resumed %v after the replica had caught up", client.goesOn()-caughtUp)
 	client.mustHaveLostNothing()
+}
+
+// cutBothReplicasOff expects the replicas to go on without their primary (G17). The judge holds the loss to the bound.
+func (c *cluster) cutBothReplicasOff(j *judge) {
+	o := c.bounded()
+	client := j.startApplication(100, 5*time.Millisecond)
+	end := j.recorder.Begin(robustness.Fault{
+		Name: "the replicas are cut off", Impairs: replicasOf(o), Effect: robustness.CutOff, Peer: o.Status.Primary,
+	})
+	_, mend := c.overdue(o, client)
+	if report := c.failedOver(o.Status.Epoch); report.Reason != v1alpha1.FailoverPrimaryBlocked {
+		c.t.Errorf("the failover has another reason: %s", show(report))
+	}
+	client.goesOn()
+	mend()
+	end()
+	c.t.Logf("the write gap was %v", client.longestPause())
 }
 
 func (c *cluster) loseVolume(j *judge, name string) (end func()) {

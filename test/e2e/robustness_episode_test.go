@@ -217,8 +217,11 @@ func (e *episode) heal() {
 // watch returns when the event has had its effect: writes flow again, or have stood still for longer than any rule allows.
 func (e *episode) watch() {
 	struck, longest := time.Now(), watchedMove+e.delay+time.Duration(e.Kind.Instances)*e.podDelay
+	longestOutage := watchedOutage + e.Kind.Lease + e.delay + e.handsOn
 	if e.impaired {
 		longest = 2*watchedOutage + e.delay // a move may rightly wait for the impaired instance
+	} else {
+		longestOutage += e.podDelay // an update may restart an instance that writes need
 	}
 	if e.lasts > 0 {
 		longest = e.lasts
@@ -229,7 +232,7 @@ func (e *episode) watch() {
 		if settled && e.lasts == 0 {
 			return
 		}
-		if e.recorder.Outage() > watchedOutage+e.Kind.Lease+e.delay+e.handsOn {
+		if e.recorder.Outage() > longestOutage {
 			if e.dice.IntN(2) == 0 {
 				e.followAdvice()
 			}

@@ -79,7 +79,7 @@ func (r *Record) longOutage() *Violation {
 func (r *Record) writesAreDue(from, lastWrite time.Duration) (due time.Duration, isDue bool) {
 	for w := (span{from, from}); ; w.until = due {
 		duty := oracle.Owes(r.truth(w, lastWrite))
-		due = from + r.allowing(duty.Within+serviceTimeout)
+		due = from + r.allowing(duty.Within+serviceTimeout) + r.furtherRoutingDelays(w)
 		if r.anyFault(w.from, w.until, func(f Fault) bool { return f.FillsMemory }) {
 			due += longestGrowth
 		}
@@ -87,6 +87,21 @@ func (r *Record) writesAreDue(from, lastWrite time.Duration) (due time.Duration,
 			return w.until, duty.Verdict == oracle.Serve
 		}
 	}
+}
+
+// furtherRoutingDelays is what slow Services add for the primaries that crash during a span: each successor needs a change of its own.
+func (r *Record) furtherRoutingDelays(w span) (total time.Duration) {
+	var delay time.Duration
+	for _, f := range r.Faults {
+		delay += f.RoutingDelay
+	}
+	for _, f := range r.Faults {
+		beginsWithin := f.From > w.from && f.From <= w.until
+		if beginsWithin && f.isCrash() && f.strikes(r.primaryAt(f.From)) {
+			total += delay
+		}
+	}
+	return total
 }
 
 // unfinishedMove finds a planned move that did not end, although every instance could take part in it.

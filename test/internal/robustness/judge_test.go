@@ -62,6 +62,7 @@ func (r *Record) changed(change func(*Record)) *Record {
 
 func TestTheJudge(t *testing.T) {
 	killed := Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed}
+	killedAgain := Fault{From: struck + 8*s, Until: struck + 8*s, Impairs: []string{"a"}, Effect: Killed}
 	gone := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Effect: NoNode}
 	frozen := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Effect: Silent, Silences: true}
 	drained := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}, Effect: Drained}
@@ -136,6 +137,8 @@ func TestTheJudge(t *testing.T) {
 		{"a slow switchover", story("async", 2*s, switchover), WritesReturn},
 		{"which slow Services do not excuse", story("async", 2*s, switchover, slowServices), WritesReturn},
 		{"as they do a slow failover", story("async", 11*s, killed, slowServices), ""},
+		{"but only once", story("async", 19*s, killed, slowServices), WritesReturn},
+		{"for each crash of a primary", story("async", 19*s, killed, killedAgain, slowServices), ""},
 		{"a quick one", story("async", s/2, switchover), ""},
 		{"no recovery", story("async", s, killed).changed(func(r *Record) { r.Recovered = false }), WritesReturn},
 		{"a move that lag keeps from ending", story("async", 0, endless, lagging), WritesReturn},
