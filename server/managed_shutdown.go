@@ -28,7 +28,9 @@ func (s *Server) awaitSuccessor() bool {
 	m, now := &s.managed, s.clock.Elapsed()
 	s.stopping.deadline, s.stopping.tookWrites = now+s.shutdownTimeout(), now // a former primary may get its role back
 	s.expectReaders()
-	hasReaders := s.stopping.signal == "SIGTERM" && now < m.lateClients.readersUntil
+	disk, _ := s.diskHealth()
+	needsNewMount := disk != nil && disk.ShutDown // which only the next pod gives, and writes may be waiting for that pod
+	hasReaders := s.stopping.signal == "SIGTERM" && now < m.lateClients.readersUntil && !needsNewMount
 	if hasReaders {
 		s.stopping.readersUntil = m.lateClients.readersUntil
 	}

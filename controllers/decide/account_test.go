@@ -164,6 +164,10 @@ func TestVolumesAreMountedAgainOneAtATime(t *testing.T) {
 	if d := Decide(c, o, testNow).DeletePod; d == nil || d.Name != "demo-2" || d.Reason != DeleteShutDown {
 		t.Fatalf("%+v is deleted, want a replica", d)
 	}
+	o.Members[1].Pod.NodeCordoned = true
+	if d := Decide(c, o, testNow).DeletePod; d == nil || d.Name != "demo-3" {
+		t.Errorf("%+v is deleted, want the replica whose node takes a new pod", d)
+	}
 	o.Members[1].Pod.Deleting = true
 	if d := Decide(c, o, testNow).DeletePod; d != nil {
 		t.Errorf("%+v is deleted too", d)

@@ -76,7 +76,9 @@ func (fs facts) needsRemount(m Member) bool {
 
 // nextToRemount returns the pod to replace so that its volume is mounted again; nil when none is due.
 func (uk upkeep) nextToRemount() *PodDeletion {
-	for _, m := range uk.obs.Members {
+	// A cordoned node would not take the new pod, and the volume may fit no other node.
+	cordonedLast := func(a, b Member) int { return oneIf(a.Pod.NodeCordoned) - oneIf(b.Pod.NodeCordoned) }
+	for _, m := range slices.SortedStableFunc(slices.Values(uk.obs.Members), cordonedLast) {
 		if !uk.facts.needsRemount(m) {
 			continue
 		}

@@ -123,6 +123,8 @@ type cluster struct {
 	kubelet   *node
 	key       types.NamespacedName
 	metrics   *prometheus.Registry // the operator's
+
+	routingDelay time.Duration // the operator's option
 }
 
 // before is called when the object is there and the operator is not.
@@ -198,6 +200,7 @@ func (c *cluster) operate(ctx context.Context, wg *sync.WaitGroup) {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connect: controllers.NewPodConnector(mgr.GetAPIReader()),
 		Leadership: leadership, Events: mgr.GetEventRecorder("lockstep-operator"),
 		Metrics: controllers.NewMetrics(c.metrics), Image: "played", Now: time.Now, Workers: 2, CheckConfig: configcheck.File,
+		RoutingDelay: c.routingDelay,
 	})
 	if err := r.AddTo(mgr); err != nil {
 		c.t.Fatalf("add to manager: %v", err)

@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/rig/realdisk"
 	"github.com/lockstep-db/lockstep/internal/rig/respclient"
@@ -39,9 +40,12 @@ type onDisks struct {
 	disks map[string]*realdisk.Disk
 }
 
-func newOnDisks(t *testing.T, fileSystem string, durability v1alpha1.DurabilitySpec) onDisks {
+func newOnDisks(t *testing.T, fileSystem string, durability v1alpha1.DurabilitySpec, before ...func(*cluster)) onDisks {
 	t.Helper()
 	c := onDisks{newNamespace(t), map[string]*realdisk.Disk{}}
+	for _, change := range before {
+		change(c.cluster)
+	}
 	for _, name := range three {
 		c.disks[name] = realdisk.New(t, fileSystem)
 	}
@@ -219,6 +223,29 @@ func TestDisksAllShutDown(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestDiskShutsDownUnderAReplicaWithReaders: the deleted replica served its readers first, and so put its new mount off.
+func TestDiskShutsDownUnderAReplicaWithReaders(t *testing.T) {
+	t.Parallel()
+	c := newOnDisks(t, "ext4", v1alpha1.DurabilitySpec{}, func(c *cluster) { c.routingDelay = instance.LongestRoutingDelay })
+	old := c.pod("demo-3").UID
+	c.disks["demo-3"].ShutDown()
+	c.disks["demo-3"].Work()
+	c.write("meets", "failure")
+	var deleted time.Time
+	c.eventually("demo-3 has a new pod", func(*v1alpha1.LockstepCluster) bool {
+		pod := &corev1.Pod{}
+		err := stage.client.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: "demo-3"}, pod)
+		if deleted.IsZero() && pod.DeletionTimestamp != nil {
+			deleted = time.Now()
+		}
+		return err == nil && pod.UID != old
+	})
+	if took := time.Since(deleted); !deleted.IsZero() && took > instance.LongestRoutingDelay/2 {
+		t.Errorf("the old pod has taken %v to stop", took)
+	}
+	c.mustHold("demo-3", "meets", "failure")
 }
 
 // TestDiskShutsDownUnderAServerThatRestarts: a restart in the same pod does not mount the volume again.
