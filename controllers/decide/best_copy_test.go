@@ -221,15 +221,21 @@ func TestARecreatedClusterPrefersItsArchiveToAStaleVolume(t *testing.T) {
 
 // The stale volume could not set its data aside, because its claim would go with its pod. So it became the primary.
 func TestAStaleVolumeDoesNotWinBecauseNoInstanceCanRestoreYet(t *testing.T) {
-	s := oneStaleVolumeLeft()
-	s.Members[2].Claim = ClaimDeleted
-	for i := range s.Members[:2] {
-		s.Members[i].Claim, s.Members[i].View = ClaimLost, View{Failure: instance.FailureRefused, FenceTriedAt: testNow}
-	}
-	step := newElection(s.LockstepCluster, s.Observation, testNow).withRecovery(Step{Kind: StepCommit, Choice: &Choice{
-		Name: "demo-3", History: "H", Offset: 600, Standing: StandingSame,
-	}})
-	if step.Kind != StepRestore || step.Target != "demo-1" || step.SetsAside {
-		t.Errorf("the step is %+v", step)
+	for trouble, change := range map[string]func(*Member){
+		"have lost their volumes": func(m *Member) {
+			m.Claim, m.View = ClaimLost, View{Failure: instance.FailureRefused, FenceTriedAt: testNow}
+		},
+		"are empty and out of reach": func(m *Member) { m.View.Failure = instance.FailureRefused },
+	} {
+		s := oneStaleVolumeLeft()
+		s.Members[2].Claim = ClaimDeleted
+		change(&s.Members[0])
+		change(&s.Members[1])
+		step := newElection(s.LockstepCluster, s.Observation, testNow).withRecovery(Step{Kind: StepCommit, Choice: &Choice{
+			Name: "demo-3", History: "H", Offset: 600, Standing: StandingSame,
+		}})
+		if step.Kind != StepRestore || step.Target != "demo-1" || step.SetsAside {
+			t.Errorf("the other instances %s, and the step is %+v", trouble, step)
+		}
 	}
 }

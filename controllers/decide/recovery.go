@@ -111,7 +111,7 @@ func (ds dataSource) mayRestore(m Member) bool {
 //  2. An empty instance that is still starting.
 //  3. An instance with stale data, which the restore sets aside. The archive must be known to have more, or the restore job must
 //     compare the archive with the choice first.
-//  4. An empty instance that cannot start yet.
+//  4. An empty instance that cannot start yet, or is out of reach.
 func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 	step = Step{Kind: StepRestore, Epoch: ds.epoch}
 	var stale Member
@@ -152,8 +152,8 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 	if step.SetsAside {
 		return step, true
 	}
-	// An instance that cannot start yet is the last resort. The cluster then waits, because the stale data must not win.
-	ok = archiveHasMore && pick(func(m Member) bool { return knownEmpty(m) || m.Claim == ClaimLost })
+	// An instance that cannot restore yet is the last resort. The cluster then waits, because the stale data must not win.
+	ok = archiveHasMore && pick(func(m Member) bool { return knownEmpty(m) || holdsNothing(m) || m.Claim == ClaimLost })
 	return step, ok
 }
 
