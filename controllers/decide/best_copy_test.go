@@ -10,6 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
 // oneStaleVolumeLeft: demo-3 is back with 600 bytes of the history H, the other volumes are new, and the archive has 800.
@@ -225,7 +226,7 @@ func TestAStaleVolumeDoesNotWinBecauseNoInstanceCanRestoreYet(t *testing.T) {
 		"have lost their volumes": func(m *Member) {
 			m.Claim, m.View = ClaimLost, View{Failure: instance.FailureRefused, FenceTriedAt: testNow}
 		},
-		"are empty and out of reach": func(m *Member) { m.View.Failure = instance.FailureRefused },
+		"are empty and out of reach": func(m *Member) { m.Liveness = liveness.Silent },
 	} {
 		s := oneStaleVolumeLeft()
 		s.Members[2].Claim = ClaimDeleted

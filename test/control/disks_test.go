@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -233,17 +234,16 @@ func TestDiskShutsDownUnderAReplicaWithReaders(t *testing.T) {
 	c.disks["demo-3"].ShutDown()
 	c.disks["demo-3"].Work()
 	c.write("meets", "failure")
-	var deleted time.Time
 	c.eventually("demo-3 has a new pod", func(*v1alpha1.LockstepCluster) bool {
 		pod := &corev1.Pod{}
 		err := stage.client.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: "demo-3"}, pod)
-		if deleted.IsZero() && pod.DeletionTimestamp != nil {
-			deleted = time.Now()
-		}
 		return err == nil && pod.UID != old
 	})
-	if took := time.Since(deleted); !deleted.IsZero() && took > instance.LongestRoutingDelay/2 {
-		t.Errorf("the old pod has taken %v to stop", took)
+	// The simulated kubelet's grace period is much shorter than that routing delay.
+	log, err := os.ReadFile(filepath.Join(c.kubelet.Dir, c.namespace+"_demo-3.log"))
+	c.succeeds(err)
+	if !strings.Contains(string(log), "ready to exit") {
+		t.Error("the server has stayed until the kubelet killed it")
 	}
 	c.mustHold("demo-3", "meets", "failure")
 }
