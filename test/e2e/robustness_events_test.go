@@ -336,7 +336,8 @@ func (e *episode) changeSpec(fields string) {
 }
 
 func (e *episode) rollingUpdate() {
-	e.plan("a rolling update", nil, "", nil)
+	// No cure ends an update. If a fault holds the update up, the update goes on while the cluster recovers.
+	e.recorder.Begin(robustness.Fault{Name: "a rolling update", Planned: true})
 	e.moveEnded = e.replaced(append([]string{e.primary}, e.replicas...)...)
 	e.changeSpec(`{"config":{"databases":"17"}}`)
 }
