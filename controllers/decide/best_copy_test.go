@@ -222,16 +222,17 @@ func TestARecreatedClusterPrefersItsArchiveToAStaleVolume(t *testing.T) {
 
 // The stale volume could not set its data aside, because its claim would go with its pod. So it became the primary.
 func TestAStaleVolumeDoesNotWinBecauseNoInstanceCanRestoreYet(t *testing.T) {
-	for trouble, change := range map[string]func(*Member){
-		"have lost their volumes": func(m *Member) {
+	for trouble, change := range map[string]func(setting, *Member){
+		"have lost their volumes": func(_ setting, m *Member) {
 			m.Claim, m.View = ClaimLost, View{Failure: instance.FailureRefused, FenceTriedAt: testNow}
 		},
-		"are empty and out of reach": func(m *Member) { m.Liveness = liveness.Silent },
+		"are empty and out of reach": func(_ setting, m *Member) { m.Liveness = liveness.Silent },
+		"are empty and fenced":       func(s setting, m *Member) { s.Spec.FencedInstances = append(s.Spec.FencedInstances, m.Name) },
 	} {
 		s := oneStaleVolumeLeft()
 		s.Members[2].Claim = ClaimDeleted
-		change(&s.Members[0])
-		change(&s.Members[1])
+		change(s, &s.Members[0])
+		change(s, &s.Members[1])
 		step := newElection(s.LockstepCluster, s.Observation, testNow).withRecovery(Step{Kind: StepCommit, Choice: &Choice{
 			Name: "demo-3", History: "H", Offset: 600, Standing: StandingSame,
 		}})

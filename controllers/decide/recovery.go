@@ -92,16 +92,19 @@ func lacksRestored(m Member, r *control.Result) bool {
 	return shouldHaveData && (st.Offset == nil || isEmpty(st))
 }
 
-// mayRestore reports whether an instance can get a new pod, and could then win the election. With manual failover, an election that
+// mayRestore reports whether an instance can get a new pod, and could then win the election.
+func (ds dataSource) mayRestore(m Member) bool { return !ds.facts.mustStop(m) && ds.mayWin(m) }
+
+// mayWin reports whether an instance could win the election after a restore. With manual failover, an election that
 // prefers an instance lets only that instance win. The preferred instance is the one in the switchover annotation, or else
 // status.failover.target, which was stored when the election began. If neither names an instance, or if failover is automatic, the
 // election is not restricted, so any wanted instance may restore.
-func (ds dataSource) mayRestore(m Member) bool {
+func (ds dataSource) mayWin(m Member) bool {
 	var target string
 	if f := ds.status.Failover; f != nil && !ds.facts.automatic() {
 		target = cmp.Or(ds.facts.switchoverTarget(), f.Target)
 	}
-	return !ds.facts.mustStop(m) && (m.Name == target || (target == "" && m.Wanted))
+	return m.Name == target || (target == "" && m.Wanted)
 }
 
 // restoreStep chooses the restore target. choice is the instance that the election would otherwise commit, and may be nil. ok is
@@ -112,6 +115,7 @@ func (ds dataSource) mayRestore(m Member) bool {
 //  3. An instance with stale data, which the restore sets aside. The archive must be known to have more, or the restore job must
 //     compare the archive with the choice first.
 //  4. An empty instance that cannot start yet, or is out of reach.
+//  5. An empty instance that is fenced.
 func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 	step = Step{Kind: StepRestore, Epoch: ds.epoch}
 	var stale Member
@@ -122,17 +126,18 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 			step.Choice, step.StaleOffset = choice, new(choice.Offset) // the restore job has to compare the archive with the choice
 		}
 	}
-	// pick sets step.Target to the first instance that may restore and fits, and reports whether there is such an instance. The
+	// pickAmong sets step.Target to the first instance that is eligible and fits, and reports whether there is such an instance. The
 	// instance that the election prefers, status.failover.target, is tried first.
-	pick := func(fits func(Member) bool) bool {
+	pickAmong := func(eligible, fits func(Member) bool) bool {
 		for _, name := range append([]string{ds.status.Failover.Target}, ds.facts.wanted()...) {
-			if m, exists := ds.obs.Member(name); exists && ds.mayRestore(m) && fits(m) {
+			if m, exists := ds.obs.Member(name); exists && eligible(m) && fits(m) {
 				step.Target = name
 				return true
 			}
 		}
 		return false
 	}
+	pick := func(fits func(Member) bool) bool { return pickAmong(ds.mayRestore, fits) }
 	switch {
 	case pick(func(m Member) bool { return ds.facts.isUp(m) && holdsNothing(m) }):
 		return step, true
@@ -153,7 +158,8 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 		return step, true
 	}
 	// An instance that cannot restore yet is the last resort. The cluster then waits, because the stale data must not win.
-	ok = archiveHasMore && pick(func(m Member) bool { return knownEmpty(m) || holdsNothing(m) || m.Claim == ClaimLost })
+	hasNoData := func(m Member) bool { return knownEmpty(m) || holdsNothing(m) || m.Claim == ClaimLost }
+	ok = archiveHasMore && (pick(hasNoData) || pickAmong(ds.mayWin, hasNoData))
 	return step, ok
 }
 
