@@ -196,6 +196,7 @@ func (t thread) endInterruptedTurn() {
 	if t.staleNow != 0 {
 		t.endTurn()
 		t.staleNow = 0
+		t.noteExcuses() // a write that the turn has queued counts as waiting since before the freeze
 	}
 }
 
