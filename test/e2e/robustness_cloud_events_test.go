@@ -49,7 +49,8 @@ func (e *episode) spotNotice() {
 	if hasRealTimers() {
 		notice = 2 * time.Minute
 	}
-	e.plan("two nodes get a spot notice", e.instancesOn(doomed...), robustness.Drained, func() {
+	victims := e.instancesOn(doomed...)
+	e.plan("two nodes get a spot notice", victims, robustness.Drained, func() {
 		e.round.meet("untainted", func() { succeed(e.t, kubectl("taint", "node", doomed[0], doomed[1], spotTaint+"-")) })
 	})
 	e.round.meet("tainted", func() { succeed(e.t, kubectl("taint", "node", doomed[0], doomed[1], spotTaint)) })
@@ -62,8 +63,11 @@ func (e *episode) spotNotice() {
 			}
 		}
 	}
+	if e.Kind.Ephemeral { // an instance with a volume is lost with its node, also after an eviction
+		victims = e.instancesOn(doomed...)
+	}
 	e.cutPower(robustness.Fault{
-		Name: "the two nodes lose power", Impairs: e.instancesOn(doomed...), Effect: robustness.PoweredOff, Silences: true, Notice: notice,
+		Name: "the two nodes lose power", Impairs: victims, Effect: robustness.PoweredOff, Silences: true, Notice: notice,
 	}, doomed...)
 }
 

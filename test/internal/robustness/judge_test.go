@@ -63,6 +63,7 @@ func (r *Record) changed(change func(*Record)) *Record {
 func TestTheJudge(t *testing.T) {
 	killed := Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed}
 	killedAgain := Fault{From: struck + 8*s, Until: struck + 8*s, Impairs: []string{"a"}, Effect: Killed}
+	absent := Fault{From: struck, Until: 50 * s, Impairs: []string{"b", "c"}, Effect: NoNode}
 	gone := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Effect: NoNode}
 	frozen := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Effect: Silent, Silences: true}
 	drained := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}, Effect: Drained}
@@ -103,6 +104,10 @@ func TestTheJudge(t *testing.T) {
 		{"the loss of writes that the replicas had", story("async", s, killed).losing(5 * s), NoMoreLoss},
 		{"a late reply to an earlier write", story("async", s, killed).with(ofOldPrimary(11 * s)), ""},
 		{"a split brain", story("async", s, killed).with(ofOldPrimary(11*s + s/10)), OnePrimary},
+
+		{"a restarted primary waits for absent replicas", story("async", 20*s, killed, absent), ""},
+		{"but not for ever", story("async", 28*s, killed, absent), WritesReturn},
+		{"and not for those that are there", story("async", 20*s, killed), WritesReturn},
 
 		{"a loss in a drain", story("async", s, drained, lagging).losing(s), NoMoreLoss},
 		{"unless a person has accepted it", story("async", 5*s, deleted, lagging).losing(s).changed(consents(14 * s)), ""},

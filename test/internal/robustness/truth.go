@@ -12,6 +12,8 @@ import (
 const (
 	// podStart is how long the local Kubernetes may take from the end of a fault to a server that has loaded its data.
 	podStart = 10 * time.Second
+	// absentWait is how long an election waits for an absent instance, before it promotes one that was restarted (G14).
+	absentWait = 10 * time.Second
 	// gracePeriod is that of the instances' pods.
 	gracePeriod = 60 * time.Second
 	// slowCatchUp is how long a replica behind a slow link takes to catch up, for each second for which it has fallen behind.
@@ -22,6 +24,22 @@ const (
 
 // lingers reports whether an instance needs a start, or a link needs a retransmission, after the fault itself has ended.
 func (f Fault) lingers() bool { return f.Effect != "" && f.Effect != DiskHangs && f.Effect != SlowLink }
+
+func (f Fault) endsProcess() bool {
+	return slices.Contains([]Effect{Killed, NoNode, PoweredOff, VolumeLost, Evicted, Drained}, f.Effect)
+}
+
+// aftermath is for how long after its end a fault still counts, during a span.
+func (r *Record) aftermath(f Fault, w span, podStart time.Duration) time.Duration {
+	anotherIsAbsent := r.anyFault(w.from, w.until, func(other Fault) bool {
+		return other.isCrash() && (other.endsProcess() || other.Effect == Silent) && !slices.Equal(other.Impairs, f.Impairs)
+	})
+	primaryWasRestarted := f.isCrash() && f.endsProcess() && f.strikes(r.primaryAt(w.from))
+	if primaryWasRestarted && anotherIsAbsent && !r.Episode.Kind.Quorum {
+		return podStart + absentWait
+	}
+	return podStart
+}
 
 // truth returns the state of the cluster with every fault that was in force during a span. lastWrite is when the primary's writes end.
 func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
@@ -42,7 +60,7 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 	}
 	for _, f := range r.Faults {
 		if f.Effect != Drained {
-			state = f.appliedTo(state, w)
+			state = f.appliedTo(state, w, r.aftermath(f, w, state.PodStart))
 		}
 	}
 	for _, f := range r.Faults {
@@ -50,7 +68,7 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 			continue
 		}
 		// The operator has to refuse an eviction that would stop the writes, unless the cluster can never spare an instance (G9).
-		drained := f.appliedTo(state, w)
+		drained := f.appliedTo(state, w, state.PodStart)
 		stopsWrites := oracle.Owes(state).Verdict == oracle.Serve && oracle.Owes(drained).Verdict != oracle.Serve
 		state.Moves = drained.Moves
 		if !stopsWrites || len(names) <= 2 {
@@ -61,9 +79,9 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 }
 
 // appliedTo returns a state with the fault, if that was in force during a span or has only just ended.
-func (f Fault) appliedTo(state oracle.State, w span) oracle.State {
+func (f Fault) appliedTo(state oracle.State, w span, aftermath time.Duration) oracle.State {
 	inForce := f.overlaps(w.from, w.until)
-	justEnded := !inForce && f.lingers() && f.overlaps(w.from-state.PodStart, w.from)
+	justEnded := !inForce && f.lingers() && f.overlaps(w.from-aftermath, w.from)
 	state.Moves, state.Instances = state.Moves || (f.Planned && inForce), slices.Clone(state.Instances)
 	for n, i := range state.Instances {
 		if f.strikes(i.Name) && (inForce || justEnded) {
@@ -76,7 +94,7 @@ func (f Fault) appliedTo(state oracle.State, w span) oracle.State {
 // apply changes the state of the nth instance. A fault that is no longer in force leaves an instance that is about to return.
 func (f Fault) apply(state *oracle.State, n int, w span, inForce bool) {
 	i, isPrimary := &state.Instances[n], n == 0
-	exits := slices.Contains([]Effect{Killed, NoNode, PoweredOff, VolumeLost, Evicted, Drained}, f.Effect)
+	exits := f.endsProcess()
 	if !isPrimary && f.Effect != DiskHangs && f.Effect != ShutDown {
 		i.Has = min(i.Has, f.From) // it has got nothing since, or little
 	}
