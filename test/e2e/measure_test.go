@@ -41,7 +41,8 @@ func printMeasurements() {
 	if len(m.order) == 0 {
 		return
 	}
-	fmt.Fprintf(os.Stdout, "\n%s. Time without an acknowledged write, as the client saw it through the -rw service:\n", provenance.Describe())
+	fmt.Fprintf(os.Stdout, "\n%s. Time without an acknowledged write, as the client saw it through the -rw service:\n",
+		provenance.Describe())
 	for _, fault := range m.order {
 		fmt.Fprintf(os.Stdout, "  %-34s %s; %d of %d acknowledged writes lost\n", fault, m.gaps[fault], m.lost[fault], m.acked[fault])
 	}

@@ -104,8 +104,9 @@ func (c *cluster) mustHaveLostNothing(writer *chaos.Writer, start time.Time) {
 func upgradeOperator(t *testing.T, image string) {
 	t.Helper()
 	repository, tag, _ := strings.Cut(image, ":")
+	values := "image.repository=" + repository + ",image.tag=" + tag + ",routingDelay=" + os.Getenv("ROUTING_DELAY")
 	if out, err := exec.Command("helm", "upgrade", "lockstep", "charts/lockstep", "--namespace", "lockstep-system", "--wait",
-		"--set-string", "image.repository="+repository+",image.tag="+tag+",routingDelay="+os.Getenv("ROUTING_DELAY")).CombinedOutput(); err != nil {
+		"--set-string", values).CombinedOutput(); err != nil {
 		t.Fatalf("helm upgrade: %v\n%s", err, out)
 	}
 }

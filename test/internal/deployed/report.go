@@ -48,7 +48,8 @@ func (r *Report) conditions() string {
 	if len(r.busy) > 0 {
 		load = fmt.Sprintf("%.1f to %.1f", slices.Min(r.busy), slices.Max(r.busy))
 	}
-	return fmt.Sprintf("Measured by `make bench-deployed`, with %s, in %d rounds of %v, and up to %d for noisy rows. Load average, the benchmark's own included: %s. "+
+	return fmt.Sprintf("Measured by `make bench-deployed`, with %s, in %d rounds of %v, and up to %d for noisy rows. "+
+		"Load average, the benchmark's own included: %s. "+
 		"Nodes are simulated: servers and clients are processes on one machine, without network delay.\n",
 		provenance.Describe(), r.Plan.Rounds, r.Plan.Burst, (1+r.Plan.Repeats)*r.Plan.Rounds, load)
 }

@@ -12,8 +12,8 @@ func TestTheDescriptionNamesTheCommit(t *testing.T) {
 	t.Setenv("GIT_CEILING_DIRECTORIES", repository+"/..")
 	git := func(line string) {
 		t.Helper()
-		identity := []string{"-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false", "-c", "tag.gpgsign=false"}
-		if out, err := exec.Command("git", append(identity, strings.Fields(line)...)...).CombinedOutput(); err != nil {
+		const settings = "-c user.name=test -c user.email=test@example.com -c commit.gpgsign=false -c tag.gpgsign=false "
+		if out, err := exec.Command("git", strings.Fields(settings+line)...).CombinedOutput(); err != nil {
 			t.Fatalf("git %s: %v\n%s", line, err, out)
 		}
 	}
