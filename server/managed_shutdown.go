@@ -28,11 +28,9 @@ func (s *Server) awaitSuccessor() bool {
 	m, now := &s.managed, s.clock.Elapsed()
 	s.stopping.deadline, s.stopping.tookWrites = now+s.shutdownTimeout(), now // a former primary may get its role back
 	s.expectReaders()
-	disk, _ := s.diskHealth()
-	needsNewMount := disk != nil && disk.ShutDown // which only the next pod gives, and writes may be waiting for that pod
-	hasReaders := s.stopping.signal == "SIGTERM" && now < m.lateClients.readersUntil && !needsNewMount
+	hasReaders := s.stopping.signal == "SIGTERM" && now < m.lateClients.readersUntil
 	if hasReaders {
-		s.stopping.readersUntil = m.lateClients.readersUntil
+		s.stopping.readersUntil = min(m.lateClients.readersUntil, now+s.longestWaitForReaders())
 	}
 	if s.config.ShutdownTimeout != 0 && (hasReaders || s.proxy.Active() || s.core.HandedOver()) {
 		return true // clients have yet to find another replica, or the successor of this former primary
@@ -47,6 +45,15 @@ func (s *Server) awaitSuccessor() bool {
 		s.log.Noticef("Serving until another instance has taken over, for up to %v.", s.shutdownTimeout())
 	}
 	return true
+}
+
+// longestWaitForReaders is short if the file system has shut down, because writes may be waiting for the next pod's mount. The wait
+// is never zero: if the primary has just died, the election still has to learn what this process has acknowledged.
+func (s *Server) longestWaitForReaders() time.Duration {
+	if disk, _ := s.diskHealth(); disk != nil && disk.ShutDown {
+		return instance.LeastRoutingDelay
+	}
+	return instance.LongestRoutingDelay
 }
 
 // mayBeSucceeded reports whether to continue serving, or to wait longer for the successor.

@@ -199,7 +199,7 @@ func (s *server) deletePod() {
 		s.core.SetStopping(true)
 	})
 	var servesUntil time.Duration
-	if s.linked() && !s.disk.shutDown {
+	if s.linked() {
 		servesUntil = w.now + lateClients
 	}
 	var await func()

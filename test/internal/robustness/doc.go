@@ -6,7 +6,7 @@
 //
 //	plan.go      which conditions, events and clusters meet, and which episodes run side by side
 //	record.go    what is known of an episode; status.go: of its status; recorder.go: how that is collected
-//	clients.go   the writers, the reader and the lock; read_back.go: what became of their writes
+//	clients.go   the writers, the reader and the lock; application.go: a test's own writer; read_back.go: what became of their writes
 //	judge.go     the rules about safety; judge_outages.go: the rules about time
 //	truth.go     the record's faults as package oracle takes them, which then says what the cluster owes
 //	results.go   the files of a run, and the timeline of a failure; page.go: the page of the manual
