@@ -211,3 +211,12 @@ func TestThePageNamesEachFailure(t *testing.T) {
 		}
 	}
 }
+
+func TestThePageBeginsWithTheDefaultCluster(t *testing.T) {
+	kill := Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed}
+	page := Page("abc", []*Record{story("quorum", 2*s, kill), story("async", s, kill)})
+	beforeGrids, _, _ := strings.Cut(page, "## Failures of the primary")
+	if want := "| `kill` | the primary is killed | 1.1 s (a) |"; !strings.Contains(beforeGrids, want) {
+		t.Errorf("the page does not begin with %q:\n%s", want, page)
+	}
+}

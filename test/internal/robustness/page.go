@@ -15,13 +15,14 @@ const pageIntroduction = `# Outage and loss, for each event in each condition
 Each cell is an episode on the [local Kubernetes](../../hack/cluster/README.md): a real cluster is put into a condition,
 struck by an event, and healed. [One judge](../internals/robustness.md) holds all episodes to the [guarantees](../guarantees.md).
 
-The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Each cell is a single run, and no measurement of
+The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Each episode is a single run, and no measurement of
 the usual case: [failover times](failover-times.md) has those. The machine had %.0f runnable threads a core in the median, and the
 outages are shorter on an idle one. Episodes that were played twice, because their first play failed on an overloaded machine: %d.
 
 A cell has the longest time without an acknowledged write through the Service, the number of acknowledged writes that were lost,
 if any, and the letter of the cluster. The default cluster is a. The writers send about 130 writes a second, and give a silent server
-a second, so some outages come in steps of that size. An empty cell has not been played. These marks say how to read a figure:
+a second, so some outages come in steps of that size. A cell with several letters has the worst figures of those clusters.
+An empty cell has not been played. These marks say how to read a figure:
 
 | mark | meaning |
 |---|---|
@@ -46,6 +47,7 @@ func Page(commit string, records []*Record) string {
 	}
 	slices.Sort(loads)
 	fmt.Fprintf(&page, pageIntroduction, commit, len(records), len(pairs), len(Conditions)*len(Events), loads[len(loads)/2], replayed)
+	writeBaselines(&page, records)
 	const crashes, clouds = 8, 14 // of Events; one table of all would be too wide to read
 	writeGrid(&page, "Failures of the primary", Events[:crashes], records)
 	writeGrid(&page, "Planned moves, and the operator's failure", Events[crashes:clouds], records)
@@ -53,6 +55,15 @@ func Page(commit string, records []*Record) string {
 	writeFailures(&page, records)
 	writeLegend(&page)
 	return page.String()
+}
+
+// writeBaselines gives the figures that most readers look for. In the grids, most cells are of other kinds of cluster.
+func writeBaselines(page *strings.Builder, records []*Record) {
+	page.WriteString("\n## The default cluster, with no other fault\n\n| event | meaning | outage and loss |\n|---|---|---|\n")
+	for _, event := range Events {
+		isOther := func(r *Record) bool { return r.Episode.Event != event.Name || !r.Episode.isBaseline() }
+		fmt.Fprintf(page, "| `%s` | %s | %s |\n", event.Name, event.Text, cell(slices.DeleteFunc(slices.Clone(records), isOther)))
+	}
 }
 
 func writeGrid(page *strings.Builder, title string, events []Trouble, records []*Record) {
@@ -148,15 +159,9 @@ func writeFailures(page *strings.Builder, records []*Record) {
 }
 
 func writeLegend(page *strings.Builder) {
-	page.WriteString("\n## Names\n")
-	for _, list := range []struct {
-		heading  string
-		troubles []Trouble
-	}{{"condition", Conditions}, {"event", Events}} {
-		fmt.Fprintf(page, "\n| %s | meaning |\n|---|---|\n", list.heading)
-		for _, trouble := range list.troubles {
-			fmt.Fprintf(page, "| `%s` | %s |\n", trouble.Name, trouble.Text)
-		}
+	page.WriteString("\n## Names\n\n| condition | meaning |\n|---|---|\n")
+	for _, condition := range Conditions {
+		fmt.Fprintf(page, "| `%s` | %s |\n", condition.Name, condition.Text)
 	}
 	page.WriteString("\n| letter | cluster | instances | durability | lease |\n|---|---|---|---|---|\n")
 	for _, k := range Kinds {

@@ -21,7 +21,7 @@ type Trouble struct {
 	NeedsVolumes bool
 }
 
-// Conditions are the states in which an event finds a cluster.
+// Conditions are the states in which an event finds a cluster. In the first, nothing is wrong.
 var Conditions = []Trouble{
 	{Name: "none", Text: "none"},
 	{Name: "slow-links", Text: "links to all replicas are slow"},
@@ -78,7 +78,7 @@ type Kind struct {
 
 const defaultLease = 1200 * time.Millisecond
 
-// Kinds are the clusters that take turns.
+// Kinds are the clusters that take turns. The first is the default cluster.
 var Kinds = []Kind{
 	{Name: "async", Instances: 3, Lease: defaultLease},
 	{Name: "max-loss", Instances: 3, Lease: defaultLease, MaxLoss: 5 * time.Second},
@@ -163,7 +163,7 @@ func Plan(seed uint64, only string) ([]Episode, error) {
 		episodes := choose(seed, strings.FieldsFunc(item, func(r rune) bool { return r == '+' || r == ' ' })...)
 		switch item {
 		case "":
-			episodes = slices.DeleteFunc(episodes, Episode.imitatesCloud)
+			episodes = slices.DeleteFunc(pairsAndBaselines(seed), Episode.imitatesCloud)
 		case Clouds:
 			episodes = cloudEpisodes(seed)
 		}
@@ -180,10 +180,18 @@ func Plan(seed uint64, only string) ([]Episode, error) {
 	return plan, nil
 }
 
+// pairsAndBaselines are each event in each condition, and each event alone in the default cluster.
+func pairsAndBaselines(seed uint64) []Episode {
+	return append(choose(seed), choose(seed, Conditions[0].Name, Kinds[0].Name)...)
+}
+
+// isBaseline reports whether the event strikes the default cluster, and nothing else is wrong.
+func (e Episode) isBaseline() bool { return e.Condition == Conditions[0].Name && e.Kind == Kinds[0] }
+
 // cloudEpisodes are the pairs that imitate a cloud, each cloud's condition beside slow links in each drain, and the upgrades of a
 // node pool in each durability.
 func cloudEpisodes(seed uint64) []Episode {
-	episodes := slices.DeleteFunc(choose(seed), func(e Episode) bool { return !e.imitatesCloud() })
+	episodes := slices.DeleteFunc(pairsAndBaselines(seed), func(e Episode) bool { return !e.imitatesCloud() })
 	for _, condition := range Conditions {
 		for _, event := range Events {
 			if condition.Cloud && (event.Cloud || event.Name == "drain") {

@@ -30,7 +30,10 @@ func TestAPlanHasEachPairAndSpreadsTheClusters(t *testing.T) {
 
 func TestOnlyChoosesEpisodes(t *testing.T) {
 	for only, want := range map[string]int{
-		"drain": 18, "drain,slow-links": 35, "slow-links+drain": 1, "slow-links+drain+quorum": 1, "drain+async": 17, "": 13 * 14,
+		"drain": 18, "drain,slow-links": 35, "slow-links+drain": 1, "slow-links+drain+quorum": 1, "drain+async": 17,
+
+		"": 13*14 + 12, // two of the default cluster's 14 events are among the pairs
+
 		"slow-links+replica-cordoned+drain": 1, "slow-links+replica-cordoned": 18,
 		"drian": 0, "drain+kill": 0, "slots-move+kill+async": 0, "slow-attach+drain+ephemeral": 0, "none+slow-links+slow-api": 0,
 	} {
