@@ -25,6 +25,8 @@ type holding struct {
 
 	// least is the last write that the instance was seen to have; 0 if it was not seen with data of that history.
 	least int64
+	// unseen says that least is no evidence: the operator has never heard this voter, or only while it loaded its data.
+	unseen bool
 	// most is the last write that it may have, or may have acknowledged before it lost the write. doubt says why.
 	most  int64
 	doubt gap
@@ -81,8 +83,10 @@ func (el election) drawUp(b Ballot, members []Member) account {
 // boundData fills in the least and the most that an instance may hold.
 func (el election) boundData(h *holding, b Ballot, m Member) {
 	st := m.View.Status
-	if st != nil && st.Offset != nil && b.standingOf(st).Eligible() {
-		h.least = *st.LastWriteOffset()
+	seen := lastStatusWithData(m.View)
+	h.unseen = seen == nil && m.Voter
+	if seen != nil && seen.Offset != nil && b.standingOf(seen).Eligible() {
+		h.least = *seen.LastWriteOffset()
 	}
 	witness := b.forEvidence().assess(m, true) // an instance that may not be promoted is still evidence
 	h.most = unlimited
@@ -109,6 +113,25 @@ func (el election) boundData(h *holding, b Ballot, m Member) {
 	case m.Name == b.passedOver:
 		h.ahead = gapAheadButBlocked
 	}
+}
+
+// lastStatusWithData returns the status that tells what an instance's volume holds; nil if there is none. A restarted server has no
+// offset until it has loaded its data, so the process before it has to tell.
+func lastStatusWithData(v View) *instance.Status {
+	for _, st := range []*instance.Status{v.Status, v.LastBoot} {
+		if st == nil || st.InstanceID != v.Status.InstanceID {
+			break
+		}
+		if st.Offset != nil || st.Role != instance.RoleUnassigned {
+			return st
+		}
+	}
+	return nil
+}
+
+// mayHold reports whether an instance was seen with the writes up to an offset, or has yet to show that it lacks them.
+func (h holding) mayHold(offset int64) bool {
+	return h.least >= offset || (h.unseen && h.most >= offset)
 }
 
 // mostAcknowledged returns the last write that a replica can have acknowledged, for one that cannot tell itself: it is down, or has

@@ -60,6 +60,9 @@ func (el election) busyWithClients(b Ballot, m Member) bool {
 // returnsUntil is until when an instance may come back that was away at lostAt.
 func (el election) returnsUntil(m Member, wasPrimary bool, lostAt time.Time) time.Time {
 	hasExited := m.View.Exit.Proof != EndedUnknown || (wasPrimary && el.status.Failover.FromEnded != "")
+	if m.View.Status == nil { // only the kubelet can tell an operator that has started since
+		hasExited = hasExited || el.startIsDue(m.Pod, lostAt)
+	}
 	restarts := hasExited || m.Pod.State != PodRunning || m.Pod.Deleting || el.facts.needsRemount(m)
 	if !m.Pod.CrashLoops && (!restarts || el.facts.stuck(m)) {
 		return lostAt.Add(restartGrace)

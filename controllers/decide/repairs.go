@@ -59,9 +59,15 @@ func (uk upkeep) sharedMemoryIsSpare(exited Member) bool {
 	}
 	old := uk.facts.oldPrimary().Name
 	return slices.ContainsFunc(uk.obs.Members, func(m Member) bool {
+		if !uk.facts.isUp(m) {
+			return false
+		}
+		hasItsWrites := holdsWritesOf(m.View.Status, exited.View.Status)
+		if m.Name == old {
+			return hasItsWrites || !restarted(m) // a restarted primary may have lost writes, or its volume
+		}
 		// The primary hands each write to its replicas before it replies, so a replica that keeps up has them all.
-		keptUp := uk.facts.isUp(m) && !restarted(m) && holdsWritesOf(m.View.Status, exited.View.Status)
-		return keptUp || (m.Name == old && uk.facts.isUp(m))
+		return hasItsWrites && !restarted(m)
 	})
 }
 

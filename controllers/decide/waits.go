@@ -57,6 +57,7 @@ type (
 	waitHeldMore      struct{ name, best string }
 	waitStillLoading  struct{ name, best string }
 	waitStillAway     struct{ name, best string }
+	waitUnseenData    struct{ name, best string }
 	// waitStaleCandidate is a wait for an instance of whose writes best lacks at least this many bytes.
 	waitStaleCandidate struct {
 		name, best string

@@ -149,7 +149,7 @@ func (w weighing) keepBlockedPrimary() *Step {
 func (w weighing) returningWith(offset int64) string {
 	for _, h := range w.holdings {
 		m, _ := w.el.obs.Member(h.name)
-		if (h.wasPrimary || h.least >= offset) && h.mayReturn && m.Claim != ClaimDeleted {
+		if (h.wasPrimary || h.mayHold(offset)) && h.mayReturn && m.Claim != ClaimDeleted {
 			return h.name
 		}
 	}
@@ -199,6 +199,9 @@ func (w weighing) awaitFresherData() *Step {
 	}
 	for _, h := range w.holdings {
 		if step := w.waitUntil(h.backBy, waitStaleCandidate{h.name, w.best.Name, h.least - w.best.Offset}); step != nil && w.isAhead(h) {
+			return step
+		}
+		if step := w.waitUntil(h.backBy, waitUnseenData{h.name, w.best.Name}); step != nil && h.unseen && !w.reaches(h.most) {
 			return step
 		}
 	}

@@ -138,7 +138,7 @@ func (w waitSavedMore) explain(wd wording) string {
 }
 
 func (w waitMoveWouldLose) explain(wd wording) string {
-	return fmt.Sprintf("no replica that can lead has caught up in a planned move, and promoting %s would lose %s of acknowledged writes. "+
+	return fmt.Sprintf("no eligible replica has caught up in a planned move, and promoting %s would lose %s of acknowledged writes. "+
 		"The operator waits until %s is back with its volume; if its node is cordoned, uncordon it%s",
 		w.best, human.Bytes(w.bytes), w.name, wd.wayWithoutWaiting(w.best))
 }
@@ -174,6 +174,11 @@ func (w waitHeldMore) explain(wd wording) string {
 	return fmt.Sprintf("%s had more data than %s, but has not answered yet; before promoting %[2]s, the operator waits for that answer "+
 		"for up to %[3]v, or up to %[4]v if %[1]s is reachable but busy with its clients",
 		w.name, w.best, wd.silence, restartGrace)
+}
+
+func (w waitUnseenData) explain(wd wording) string {
+	return fmt.Sprintf("the best replica %s is stale, and %s may have more data: the operator waits while %[2]s restarts and loads it%[3]s",
+		w.best, w.name, wd.wayWithoutWaiting(w.best))
 }
 
 func (w waitStillLoading) explain(wd wording) string {
@@ -302,7 +307,7 @@ func (w waitFirstWouldLose) explain(wd wording) string {
 	if w.restored {
 		why = "the volumes are stale, and " + w.best + " has restored the backup, which lacks the last seconds"
 	}
-	way := "go on with the most complete copy"
+	way := "continue with the most complete copy"
 	if wd.source.healsFromArchive() {
 		way += ", which may be the backup"
 	}

@@ -106,6 +106,10 @@ var plantedFaults = []plantedFault{
 	{"G17", "clock-ends-wait", "the wait for the old primary ends before the kubelet's restart", lateRestart, 1},
 	{"G17", "past-vetoes", "old bytes on a slow link count as a sign of the primary's life", inSituation("async frozen well lags"), 1},
 	{"G9", "move-forgotten", "a repeated election forgets the writes of a planned move", successorFails, 1},
+	{"G9", "load-is-empty", "an instance counts as empty while it loads its data", successorIsLost, 1},
+	{"G9", "unseen-is-empty", "an instance that the operator has never heard counts as empty", successorIsLost, 2},
+	{"G17", "empty-primary-holds", "a primary that is back without data counts as a holder of all writes", primaryReturnsEmpty, 1},
+	{"G3", "no-node-never-voted", "the last acknowledgement of a voter without a node is not waited out", lastVoterLosesItsNode, 1},
 	{"G3", "silent-is-gone", "a silent replica counts as one that has exited", inAsync, 12},
 	{"G3", "new-volume-is-proof", "another volume in the primary's place counts as its exit", replacedWhileCutOff, 1},
 	{"G4", "early-ceiling", "a ceiling from before a replica's last acknowledgement counts", lastHoldersFail, 1},
@@ -223,11 +227,14 @@ var faultPlantings = map[string][][2]string{
 		{`if !isBlocked ||`, `$ planted("blocked-at-any-loss") ||`},
 	},
 	"controllers/decide/account.go": {
+		{`if st.Offset != nil ||`, `$ planted("load-is-empty") ||`},
+		{`h.unseen = seen == nil`, `$ && !planted("unseen-is-empty")`},
 		{`isFinal && v.Ceiling.AskedAt.After(at)`, `$ || planted("early-ceiling")`},
 		{`isComplete && Obeys(st, b.Epoch)`, `isComplete && (Obeys(st, b.Epoch) || planted("unfenced-word"))`},
 		{`(filesSuffice && st.FilesIntact)`, `(filesSuffice && (st.FilesIntact && !planted("new-pod-asks") || planted("any-files")))`},
 	},
 	"controllers/decide/acknowledgements.go": {
+		{`return v.NoNodeAt, true`, `if planted("no-node-never-voted") { return self.OthersUntil, true }; $`},
 		{`case v.Exit.Proof != EndedUnknown && v.MadeAfter.After(self.OthersUntil):`,
 			`case planted("silent-is-gone") && v.Status != nil && !v.Open(): return v.LostAt, true; $`},
 	},
@@ -243,6 +250,7 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/repairs.go": {
 		{`&& uk.facts.memoryIsSpare(m)`, `&& (uk.facts.memoryIsSpare(m) || planted("only-memory-goes"))`},
+		{`return hasItsWrites ||`, `$ planted("empty-primary-holds") ||`},
 		{`return hasTold &&`, `$ !planted("no-remount") &&`},
 		{`&& uk.sharedMemoryIsSpare(m)`, `&& (uk.sharedMemoryIsSpare(m) || planted("shared-memory-goes")) && !planted("back-off-awaited")`},
 	},

@@ -80,6 +80,9 @@ func allKeepCrashing(seed uint64) *world {
 // restartGrace is how long G14 waits for an instance that is out of reach.
 const restartGrace = 10 * time.Second
 
+// longLoad outlasts the time that a new operator takes to become the leader.
+const longLoad = 20 * time.Second
+
 // lateRestart kills a primary whose replicas are stale. The kubelet is overloaded, and starts it only after a minute.
 // checkSuccessor fails if a replica is chosen meanwhile.
 func lateRestart(seed uint64) *world {
@@ -95,23 +98,30 @@ func lateRestart(seed uint64) *world {
 	return w
 }
 
-// freshReplicaRestarts loses the primary's volume while one replica is stale, and the other one waits for the kubelet.
+// freshReplicaRestarts loses the primary's volume while one replica is stale, and the other one waits for the kubelet. That one
+// then loads its data, and with every other seed the operator is too new to know what the replica had.
 func freshReplicaRestarts(seed uint64) *world {
 	w, primary, replicas := newHealthyWorld("async", seed)
 	defer w.end()
 	w.cutPair(primary.name, replicas[0].name, forGood)
 	w.run(w.now + betweenFaults + failoverStep)
-	replicas[1].restarts = 1
+	replicas[1].restarts, replicas[1].disk.loadTime = 1, longLoad
 	replicas[1].killForgetting()
 	primary.loseVolume()
-	w.mustServe(restartGrace+podStart, "the loss of the volume")
+	if seed%2 == 0 {
+		w.run(w.now + 3*time.Second)
+		w.operators[0].start()
+	}
+	w.mustServe(restartGrace+podStart+longLoad, "the loss of the volume")
+	if w.clients.primary != replicas[1] {
+		w.fail("G17: %s is the primary, although %s was coming back with more", w.clients.primary.name, replicas[1].name)
+	}
 	return w
 }
 
-// successorFails drains the primary while one replica is cut off. The successor's disk hangs as soon as it is committed.
-func successorFails(seed uint64) *world {
+// drainUntilSuccessorFails drains the primary while one replica is cut off. The successor's disk hangs as soon as it is committed.
+func drainUntilSuccessorFails(seed uint64) (w *world, drained, successor *server) {
 	w, primary, replicas := newHealthyWorld("async", seed)
-	defer w.end()
 	w.cutPair(primary.name, replicas[1].name, forGood)
 	w.run(w.now + 3*time.Second)
 	w.mutation.wrong = func(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
@@ -124,11 +134,76 @@ func successorFails(seed uint64) *world {
 	}
 	w.evictForGood(primary)
 	w.run(w.now + 2*time.Minute)
+	w.mustKeepDrainedWrites()
+	return w, primary, replicas[0]
+}
+
+func (w *world) mustKeepDrainedWrites() {
 	if lost := w.acknowledgedAndLost(); lost > 0 {
 		w.fail("G9: the drain has lost %d writes", lost)
 	}
+}
+
+func successorFails(seed uint64) *world {
+	w, _, _ := drainUntilSuccessorFails(seed)
+	defer w.end()
 	w.endLastingFaults()
 	w.mustServe(podStart, "the faults have ended")
+	return w
+}
+
+// successorIsLost leaves the drained primary's volume with the only copy of the last writes. That instance takes a while to load
+// them, and with every other seed the operator has never heard it.
+func successorIsLost(seed uint64) *world {
+	w, drained, successor := drainUntilSuccessorFails(seed)
+	defer w.end()
+	if seed%2 == 0 {
+		w.operators[0].start()
+	}
+	successor.lasting.diskHangs = false
+	successor.loseVolume()
+	w.run(w.now + time.Minute)
+	drained.disk.loadTime = longLoad
+	w.endLastingFaults()
+	w.mustServe(podStart+longLoad, "the faults have ended")
+	w.mustKeepDrainedWrites()
+	return w
+}
+
+// lastVoterLosesItsNode cuts the primary off together with a replica, which keeps the lease alive until its pod is deleted. The next
+// pod finds no node. The operator has never heard that replica, so only the API server can tell that the lease will end.
+func lastVoterLosesItsNode(seed uint64) *world {
+	w, primary, replicas := newHealthyWorld("async", seed)
+	defer w.end()
+	for _, s := range []*server{primary, replicas[0]} {
+		s.lasting.nodeCutAt = w.now
+		w.cutPair(s.name, replicas[1].name, forGood)
+		w.cutPair(s.name, w.operators[0].name, forGood)
+	}
+	w.operators[0].start()
+	w.run(w.now + 30*time.Second)
+	w.unschedulable[replicas[0]] = true
+	w.forceDelete(replicas[0], 0)
+	w.run(w.now + restartGrace)
+	w.mustServe(podStart, "the last voter has lost its node")
+	return w
+}
+
+// primaryReturnsEmpty kills all servers, and loses the primary's volume. The last writes are then only in the shared memory of the
+// replicas' pods, which wait for the kubelet.
+func primaryReturnsEmpty(seed uint64) *world {
+	w, primary, replicas := newHealthyWorld("async", seed)
+	defer w.end()
+	received := slices.Clone(replicas[0].writes)
+	for _, s := range replicas {
+		s.restarts = 2
+		s.killForgetting()
+	}
+	primary.loseVolume()
+	w.mustServe(time.Minute, "the loss of the volume")
+	if lost := missing(received, w.clients.primary.writes); len(lost) > 0 {
+		w.fail("G17: skipping a back-off has lost %d writes", len(lost))
+	}
 	return w
 }
 
@@ -216,7 +291,8 @@ func TestOneFaultAfterAnother(t *testing.T) {
 		"the replicas keep crashing": replicasKeepCrashing, "all keep crashing": allKeepCrashing, "a late restart": lateRestart,
 		"the successor fails": successorFails, "replaced while cut off": replacedWhileCutOff, "the last holders fail": lastHoldersFail,
 		"a power loss under a bound": powerLossUnderBound, "a joining replica is deleted": joiningReplicaIsDeleted,
-		"the fresh replica restarts": freshReplicaRestarts,
+		"the fresh replica restarts": freshReplicaRestarts, "the successor is lost": successorIsLost,
+		"the last voter loses its node": lastVoterLosesItsNode, "the primary returns empty": primaryReturnsEmpty,
 	}
 	for _, name := range sortedKeys(stories) {
 		t.Run(name, func(t *testing.T) { playSeeds(t, *sequelSeeds, stories[name]) })
