@@ -33,9 +33,17 @@ func (rd redundancy) canSpare(goes Member) bool {
 	if !rd.facts.primaryActs() || rd.status.Failover != nil || leaving(rd.primary) {
 		return rd.size() == 1
 	}
-	isDown := !goes.heard() && rd.facts.listenedLongEnough(goes)
+	isDown := !goes.heard() && rd.facts.listenedLongEnough(goes) && !rd.primaryHears(goes)
 	lacking, _ := rd.shortfall(goes)
 	return isDown || lacking == 0
+}
+
+// primaryHears reports whether a replica still acknowledges. Writes may depend on such a replica although the operator cannot reach it.
+func (rd redundancy) primaryHears(m Member) bool {
+	return m.View.Status != nil && slices.ContainsFunc(rd.primary.View.Status.Replicas, func(r instance.Replica) bool {
+		isRecent := r.LastAckAgeMillis != nil && *r.LastAckAgeMillis < refusalPatience.Milliseconds()
+		return isRecent && r.InstanceID == m.View.Status.InstanceID
+	})
 }
 
 // awaitedInsteadOf are the replicas that have to come back, or to catch up, before an instance can go; nil when enough have.

@@ -64,6 +64,12 @@ func thirdIsDead(_ *v1alpha1.LockstepCluster, o *Observation) {
 		ago(19*time.Second), instance.FailureSilence
 }
 
+// thirdIsHidden cuts the replica off from the operator alone.
+func thirdIsHidden(c *v1alpha1.LockstepCluster, o *Observation) {
+	thirdIsDead(c, o)
+	o.Members[0].View.Status.Replicas[1].LastAckAgeMillis = new(int64(100))
+}
+
 func thirdIsPending(_ *v1alpha1.LockstepCluster, o *Observation) {
 	o.Members[2].Pod, o.Members[2].View = Pod{State: PodPending, Unschedulable: "no node fits"}, View{}
 }
@@ -93,6 +99,7 @@ func TestAPodMayGoIfTheOthersCanHoldAllWrites(t *testing.T) {
 		{"links that are equally slow", []poolChange{lagsOf(2*s, 5*s/2), underALossBound, cordons(2)}, "23", Evictions{true, "demo-2"}},
 		{"half a second in mode Quorum", []poolChange{lagsOf(0, s/2), inModeQuorum}, "3", Evictions{true, "demo-3"}},
 		{"a dead node that counts as ready", []poolChange{thirdIsDead, inModeQuorum, cordons(1)}, "3", Evictions{true, "demo-3"}},
+		{"the only replica that keeps up, unheard", []poolChange{lagsOf(9*s, 0), thirdIsHidden, inModeQuorum}, "", Evictions{Blocked: true}},
 		{"a replica without a node", []poolChange{thirdIsPending}, "3", Evictions{Blocked: true}},
 		{"a pair, although its writes will stop", []poolChange{asAPair, inModeQuorum}, "12", Evictions{}},
 		{"but not the primary of a pair that lags", []poolChange{lagsOf(5*s, 0), asAPair}, "2", Evictions{true, "demo-2"}},
