@@ -159,18 +159,20 @@ func TestAScriptWaitsOnlyWhereAFullServerWouldRefuseIt(t *testing.T) {
 // A client that generates its scripts never sends one again, so no script could be known to add data.
 func TestGeneratedScriptsDoNotFillAFullPrimary(t *testing.T) {
 	t.Parallel()
-	primary := newCluster(t, longLease).start("demo-1")
-	primary.lead()
-	primary.Client(t).Must("OK", "SET", "lock", "me")
-	client := primary.fillUp(64)
-	var scripts [][]string
-	for n := range 100 {
-		script := fmt.Sprintf("redis.call('DEL', 'none') redis.call('SETRANGE', 'k%d', 50000, 'x')", n)
-		scripts = append(scripts, []string{"EVAL", script, "0"})
+	for valueBytes, waits := range map[int]string{10_000: "k70", mebibyte / 2: "k4"} {
+		primary := newCluster(t, longLease).start("demo-1")
+		primary.lead()
+		primary.Client(t).Must("OK", "SET", "lock", "me")
+		client := primary.fillUp(64)
+		var scripts [][]string
+		for n := range 100 {
+			script := fmt.Sprintf("redis.call('DEL', 'none') redis.call('SETRANGE', 'k%d', %d, 'x')", n, valueBytes)
+			scripts = append(scripts, []string{"EVAL", script, "0"})
+		}
+		primary.sendHeld("eval", scripts...)
+		client.Must("0", "EXISTS", waits)
+		client.Must("1", "EVAL", "if redis.call('GET', 'lock') == 'me' then return redis.call('DEL', 'lock') end", "0")
 	}
-	primary.sendHeld("eval", scripts...)
-	client.Must("0", "EXISTS", "k70")
-	client.Must("1", "EVAL", "if redis.call('GET', 'lock') == 'me' then return redis.call('DEL', 'lock') end", "0")
 }
 
 // Each deletion had all waiting scripts run again, up to their first write.

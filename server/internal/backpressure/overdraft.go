@@ -9,6 +9,8 @@ import "slices"
 const (
 	// overdraftPart is the part of maxmemory that scripts may add during one wait. The plan of a pod leaves far more.
 	overdraftPart = 16
+	// firstRunsPart is the part up to which a script that was not yet seen to add data may do so once.
+	firstRunsPart = 8
 	// mostOverdrafts is more than an application has scripts, unless it generates their text.
 	mostOverdrafts = 64
 )
@@ -21,14 +23,17 @@ type overdraft struct {
 }
 
 // Overdrawn reports whether scripts have added all that they may during this wait.
-func (g *Gate) Overdrawn() bool {
+func (g *Gate) Overdrawn() bool { return g.hasGrownBy(overdraftPart) }
+
+// hasGrownBy reports whether the data has grown by more than that part of maxmemory during this wait.
+func (g *Gate) hasGrownBy(part int64) bool {
 	used, limit := g.host.Memory()
-	return g.waiting && used-g.used > limit/overdraftPart
+	return g.waiting && used-g.used > limit/part
 }
 
 // NoteOverdraft is told of a script that has added data during a wait: its fingerprint, and the ID of its first effect.
 func (g *Gate) NoteOverdraft(script string, firstEffect int) {
-	if !g.TooManyOverdrafts() && !g.HasOverdrawn(script, firstEffect) {
+	if len(g.overdrafts) < mostOverdrafts && !g.HasOverdrawn(script, firstEffect) {
 		g.overdrafts = append(g.overdrafts, overdraft{script, firstEffect})
 	}
 }
@@ -43,5 +48,7 @@ func (g *Gate) HasOverdrawn(script string, firstEffect int) bool {
 	})
 }
 
-// TooManyOverdrafts reports whether the Gate has stopped remembering scripts. Their text must decide then.
-func (g *Gate) TooManyOverdrafts() bool { return len(g.overdrafts) == mostOverdrafts }
+// TooManyOverdrafts reports whether the Gate cannot afford to learn of further scripts by letting them run. Their text must decide then.
+func (g *Gate) TooManyOverdrafts() bool {
+	return len(g.overdrafts) == mostOverdrafts || g.hasGrownBy(firstRunsPart)
+}
