@@ -163,6 +163,14 @@ func help(t *testing.T, target string) string {
 	return string(text)
 }
 
+// The makefiles share their variables, so a benchmark's default for FOR would shorten the trial.
+func TestTheTrialKeepsItsOwnDefaultDuration(t *testing.T) {
+	t.Setenv("MAKEFLAGS", "--dry-run")
+	if commands := help(t, "trial"); !strings.Contains(commands, "--source") || strings.Contains(commands, "--for") {
+		t.Errorf("make trial runs:\n%s", commands)
+	}
+}
+
 func TestTheHelpFitsOneScreen(t *testing.T) {
 	text := help(t, "help")
 	if strings.Count(text, "\n") > 23 || regexp.MustCompile(`.{81}`).MatchString(text) {

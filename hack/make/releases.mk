@@ -31,7 +31,6 @@ test-upgrade: ## Clusters and a set of the last releases get the present operato
 	for release in $(RELEASED); do UPGRADE_FROM=$$release hack/e2e -test.run '^TestUpgrade$$'; done
 
 BASELINE ?= $(firstword $(RELEASED))
-FOR ?= 3m
 # A profile fits the code that it was taken of. PGO=auto is fair after `make profile`.
 PGO ?= off
 
@@ -40,4 +39,4 @@ PGO ?= off
 bench-compare: say-version ## CPU for GET and SET against the commit BASELINE, in alternation FOR 3m, with the noise of the comparison
 	old=$$(hack/released $(BASELINE)) && go -C "$$old" build -pgo=$(PGO) -buildvcs=false -o $(CURDIR)/dist/baseline ./cmd/lockstep-server
 	go build -pgo=$(PGO) -buildvcs=false -o dist/candidate ./cmd/lockstep-server
-	go run ./test/bench -baseline dist/baseline -server dist/candidate -for $(FOR)
+	go run ./test/bench -baseline dist/baseline -server dist/candidate -for $(or $(FOR),3m)

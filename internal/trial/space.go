@@ -22,6 +22,8 @@ type Space struct {
 	Memory, Disk int64
 	// DiskIsMemory says that files take memory, as in a tmpfs.
 	DiskIsMemory bool
+	// memoryLimit is that of the container; 0 without one.
+	memoryLimit int64
 }
 
 // MeasureSpace looks at the memory that this process can get, and at the file system of a directory.
@@ -40,9 +42,18 @@ func MeasureSpace(scratch string) (Space, error) {
 		Disk:   int64(disk.Bavail) * disk.Bsize, DiskIsMemory: disk.Type == unix.TMPFS_MAGIC,
 	}
 	if limit := cgroup.ContainerMemory(os.DirFS("/")); limit > 0 {
-		s.Memory = min(s.Memory, limit)
+		s.Memory, s.memoryLimit = min(s.Memory, limit), limit
 	}
 	return s, nil
+}
+
+// besideFiles returns what is free beside the files that the trial has written. Unlike the machine's available memory, a
+// container's limit does not shrink with the files in a tmpfs.
+func (s Space) besideFiles(written int64) Space {
+	if s.DiskIsMemory && s.memoryLimit > 0 {
+		s.Memory = min(s.Memory, s.memoryLimit-written)
+	}
+	return s
 }
 
 // tooSmallFor says why a trial of so much data cannot begin; nil if it can. No snapshot has been made yet,

@@ -86,6 +86,10 @@ func TestFilesInMemoryCountAsMemory(t *testing.T) {
 	if space.tooSmallFor(data) == nil {
 		t.Error("the data and two snapshots fit into twice the data's memory")
 	}
+	space.memoryLimit = space.Memory
+	if space.besideFiles(0).lacks(data, 0) != nil || space.besideFiles(data).lacks(data, 0) == nil {
+		t.Error("the files that are written already do not count against the container's limit")
+	}
 }
 
 func FuzzParseState(f *testing.F) {

@@ -36,7 +36,8 @@ func (t *trial) watch(ctx context.Context, f *follower, r *recording, before sou
 		streamBytes := r.stream.size.Load()
 		needed := stillNeeded(r.first.size.Load(), streamBytes, streamBytes-lastStreamBytes, state.dataBytes-before.dataBytes, t.Keep)
 		lastStreamBytes = streamBytes
-		if space, err := t.Space(t.Scratch); err == nil && space.lacks(state.dataBytes, needed) != nil {
+		written := r.first.size.Load() + streamBytes
+		if space, err := t.Space(t.Scratch); err == nil && space.besideFiles(written).lacks(state.dataBytes, needed) != nil {
 			t.finishEarly("the scratch space or the memory ran low")
 		}
 	}
