@@ -25,12 +25,9 @@ func (s Segment) EncodeLedgers(records []LedgerRecord) (Object, error) {
 
 // LastLedger returns the last ledger in an expanded log; found is false if that has none.
 func (a Archive) LastLedger(ctx context.Context, log []Slice) (text string, found bool, _ error) {
-	accompanied := map[string]bool{}
-	for key, err := range a.Bucket.List(ctx, bucket.Query{Folder: a.key(ledgerFolder)}) {
-		if err != nil {
-			return "", false, err
-		}
-		accompanied[strings.TrimPrefix(key, a.key(ledgerFolder))] = true
+	accompanied, err := bucket.Relisting(func() (map[string]bool, error) { return a.segmentsWithLedgers(ctx) })
+	if err != nil {
+		return "", false, err
 	}
 	for _, s := range slices.Backward(log) {
 		if !accompanied[s.Segment.Key()] {
@@ -47,4 +44,16 @@ func (a Archive) LastLedger(ctx context.Context, log []Slice) (text string, foun
 		}
 	}
 	return "", false, nil
+}
+
+// segmentsWithLedgers returns the keys of the segments that have a companion.
+func (a Archive) segmentsWithLedgers(ctx context.Context) (map[string]bool, error) {
+	keys := map[string]bool{}
+	for key, err := range a.Bucket.List(ctx, bucket.Query{Folder: a.key(ledgerFolder)}) {
+		if err != nil {
+			return nil, err
+		}
+		keys[strings.TrimPrefix(key, a.key(ledgerFolder))] = true
+	}
+	return keys, nil
 }
