@@ -154,6 +154,6 @@ func (p *pass) announceWaitingSwitchover(was, next *v1alpha1.LockstepCluster) {
 	const kind = v1alpha1.ConditionFailoverInProgress
 	before, now := meta.FindStatusCondition(was.Status.Conditions, kind), meta.FindStatusCondition(next.Status.Conditions, kind)
 	if now.Reason == v1alpha1.ReasonSwitchoverWaiting && (before == nil || before.Reason != now.Reason) {
-		p.Warn(now.Reason, "Switchover", "%s", now.Message)
+		p.Warn(now.Reason, "Observe", "%s", now.Message)
 	}
 }

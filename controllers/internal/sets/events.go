@@ -41,10 +41,10 @@ func (p *pass) announce(was *v1alpha1.LockstepShardSetStatus) {
 		p.warn(string(v1alpha1.RecoveryRestored), "the volumes of an earlier set lack some slots, so the shards without volumes restore their backups: "+r.Message)
 	}
 	if c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionStalled); c != nil && holds(*c) && !meta.IsStatusConditionTrue(was.Conditions, c.Type) {
-		p.warn(c.Reason, c.Message)
+		p.warnOfCondition(c)
 	}
 	if c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionReplicasConsistent); c != nil && c.Status == metav1.ConditionFalse && !meta.IsStatusConditionFalse(was.Conditions, c.Type) {
-		p.warn(c.Reason, c.Message)
+		p.warnOfCondition(c)
 	}
 }
 
@@ -56,4 +56,9 @@ func (p *pass) note(shard, reason, format string, args ...any) {
 
 func (p *pass) warn(reason, message string) {
 	p.Events.Eventf(p.set, nil, corev1.EventTypeWarning, reason, "Reconcile", "%s", decide.Shorten(message, longestMessage))
+}
+
+// warnOfCondition uses the action Observe, by which the plugin knows that the warning ends with its condition.
+func (p *pass) warnOfCondition(c *metav1.Condition) {
+	p.Events.Eventf(p.set, nil, corev1.EventTypeWarning, c.Reason, "Observe", "%s", decide.Shorten(c.Message, longestMessage))
 }

@@ -99,11 +99,22 @@ func (o *observations) diagnoseReplicas(primary string, rows []Instance, now tim
 			finding = Finding{"ReplicaAway", Degraded, "a replica is away",
 				fmt.Sprintf("%s does not acknowledge the primary's writes, although the status calls it ready.", row.Name)}
 		default:
+			findings = append(findings, o.diagnoseReplicaErrors(row.Name, now)...)
 			continue
 		}
 		findings = append(findings, finding)
 	}
 	return findings
+}
+
+// diagnoseReplicaErrors finds the errors of a replica's clients, such as writers that have stayed with a former primary. A replica's
+// memory is full only because its primary's is.
+func (o *observations) diagnoseReplicaErrors(name string, now time.Time) []Finding {
+	clients := describeClients(name, o.instances[name], now)
+	if clients == nil {
+		return nil
+	}
+	return slices.DeleteFunc(o.diagnoseErrors(clients, false, now), func(f Finding) bool { return f.Cause == "MemoryFull" })
 }
 
 // diagnoseControl finds out whether the status can be trusted, and whether anybody would fail over. seenAt is status.operatorSeenAt.

@@ -95,6 +95,8 @@ func (o *observations) diagnoseErrors(c *Clients, atMaxClients bool, now time.Ti
 		switch {
 		case refusalCauses[e.Kind] != "":
 			finding.Message += ", because " + refusalCauses[e.Kind] + "."
+		case e.Kind == "READONLY" && e.PerSecond >= notableErrors: // replicated writes count as commands, so no share is asked for
+			finding.Message += fmt.Sprintf(", because clients write to a replica. They have to connect to %s-rw.", o.cluster.Name)
 		case !isFrequent, slices.Contains(routineErrors, e.Kind), e.Kind == "ERR" && atMaxClients:
 			continue
 		case e.Kind == "WRONGPASS" || e.Kind == "NOPERM":

@@ -104,6 +104,9 @@ func TestTheHeadlineNamesTheCauseAndNotItsConsequences(t *testing.T) {
 		{"a cache evicts", func(o *observations) { o.grows("evicted_keys", 5000) }, "Healthy", ""},
 		{"an application has a rare error", func(o *observations) { o.grows("errorstat_WRONGTYPE", 5) }, "Healthy", ""},
 		{"a password is wrong", func(o *observations) { o.grows("errorstat_WRONGPASS", 9000) }, "Failing: clients get WRONGPASS", "Errors"},
+		{"writers have stayed with a former primary", func(o *observations) {
+			o.instances["demo-1"].latest().info["errorstat_READONLY"] = "500"
+		}, "Failing: clients get READONLY", "Errors"},
 		{"redirects are no errors", func(o *observations) { o.grows("errorstat_MOVED", 9000) }, "Healthy", ""},
 
 		{"a quick quorum", func(o *observations) { o.waits("replicas", 50, time.Millisecond) }, "Healthy", ""},
