@@ -58,3 +58,28 @@ func TestASecondInstallationInANamespaceIsNoticed(t *testing.T) {
 		})
 	}
 }
+
+func TestAStandbyWarnsOnceIfItSharesTheLeadersNode(t *testing.T) {
+	const namespace, standby, leader = "lockstep-system", "lockstep-operator-7d9c8b6f5d-x2x7k", "lockstep-operator-7d9c8b6f5d-k7k2x"
+	podOn := func(name, node string) *corev1.Pod {
+		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: corev1.PodSpec{NodeName: node}}
+	}
+	for leadersNode, want := range map[string]int{"w1": 1, "w2": 0} {
+		synctest.Test(t, func(t *testing.T) {
+			l := NewLeadership(10*time.Second, time.Now)
+			record := &resourcelock.LeaderElectionRecord{HolderIdentity: Identity(leader, "10.0.0.1:8081", "an-id")}
+			lock := l.Lock(&memoryLock{id: Identity(standby, "10.0.0.2:8081", "another-id"), record: record})
+			if _, _, err := lock.Get(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			recorder := events.NewFakeRecorder(100)
+			pods := fake.NewClientBuilder().WithObjects(podOn(standby, "w1"), podOn(leader, leadersNode)).Build()
+			go func() { _ = sharedLock{l, namespace, pods, recorder}.Start(t.Context()) }()
+			time.Sleep(time.Minute)
+			synctest.Wait()
+			if got := len(recorder.Events); got != want || (want > 0 && !strings.Contains(<-recorder.Events, "OperatorsShareNode")) {
+				t.Errorf("with the leader on %s there are %d events, want %d of OperatorsShareNode", leadersNode, got, want)
+			}
+		})
+	}
+}

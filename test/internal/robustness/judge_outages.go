@@ -184,7 +184,11 @@ func (r *Record) lockLostForNothing() *Violation {
 		if q.Client != LockHolder || q.Outcome != Refused {
 			continue
 		}
-		excused := r.anyFault(renewed-askWithin, q.Ended, func(f Fault) bool { return f.Planned || len(f.Impairs)+len(f.Lags) > 0 })
+		due, isDue := r.writesAreDue(q.Sent, renewed)
+		mayPauseLong := !isDue || due-q.Sent > lockLife/2
+		excused := r.anyFault(renewed-askWithin, q.Ended, func(f Fault) bool {
+			return (f.Planned && mayPauseLong) || len(f.Impairs)+len(f.Lags) > 0
+		})
 		if !excused {
 			return broken(NoHanging, q.Ended, "a lock has expired under its holder")
 		}

@@ -158,6 +158,7 @@ func TestTheJudge(t *testing.T) {
 		{"a write that outlives its client", story("async", 0, full).with(late), NoHanging},
 		{"in the socket of a frozen process", story("async", s, frozen).with(late), ""},
 		{"a lock that waits for memory", story("async", 0, full).with(lockLost), NoHanging},
+		{"a lock that a switchover has lost", story("async", 0, Fault{From: struck, Until: 20 * s, Planned: true}).with(lockLost), NoHanging},
 		{"a lock that a failover has lost", story("async", s, killed).with(lockLost), ""},
 		{"a reader's error in a drain", story("async", s, drained).with(refusedReader), NoHanging},
 		{"and after a kill", story("async", s, killed).with(refusedReader), ""},
