@@ -207,7 +207,7 @@ func (r *aofReplay) judge(f *failedCommand, before int64) error {
 	if meaning == failedOnOwnData {
 		s.core.Bypass() // the base has changes that the stream has not
 		if r.passed++; r.passed <= passedLogged {
-			s.log.Warningf("A command of the append-only file, %s, fails: %s; the configuration lets this server's data differ from a primary's, so it goes on",
+			s.log.Warningf("A command of the append-only file, %s, fails: %s; the configuration lets this server's data differ from a primary's, so it continues",
 				f.name, f.reason)
 		}
 	}
@@ -258,7 +258,7 @@ func (r *aofReplay) ended(end aof.End, err error) {
 	var damage *aof.DamageError
 	if errors.As(err, &damage) {
 		err = fmt.Errorf("%w. Nothing was changed. Start a replica's data anew, or restore a copy of the directory; "+
-			"to go on without everything behind that byte, run: lockstep-server check --repair %s", err, s.aof.Where().Dir)
+			"to discard everything after that byte, run: lockstep-server check --repair %s", err, s.aof.Where().Dir)
 	}
 	if err != nil {
 		r.done(err)

@@ -133,7 +133,7 @@ func (p *primaryStream) judge(f *failedCommand, offset int64) error {
 	case failedAlike:
 		s.log.Noticef("%s; the script had written before, so the primary has sent it although it failed there, too", what)
 	case failedOnOwnData:
-		s.log.Warningf("%s; the configuration lets this replica's data differ from its primary's, so it goes on", what)
+		s.log.Warningf("%s; the configuration lets this replica's data differ from its primary's, so it continues", what)
 	default:
 		return f.diverged(what, offset)
 	}

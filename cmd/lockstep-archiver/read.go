@@ -60,7 +60,7 @@ func newRestoreCommand() *cobra.Command {
 	f.StringVar(&to.Owner, control.FlagFor, "", "succeed without a change if DIR was restored for this owner before")
 	f.BoolVar(&to.AllowEmpty, control.FlagAllowEmpty, false, "succeed without data if the location has no backup")
 	f.StringVar(&read.shardOf, control.FlagShardOf, "", "restore one shard of the set with this ID, with its ledger and the keys that it was hiding")
-	f.BoolVar(&target.InPlace, control.FlagInPlace, false, "restore for the archive's own source, which goes on with the same history")
+	f.BoolVar(&target.InPlace, control.FlagInPlace, false, "restore for the archive's own source, which continues the same history")
 	staleOffset := f.Int64(control.FlagDisplace, 0, "with --in-place: DIR holds data up to this replication `offset`; if the archive has more, move that data to DIR/displaced-OFFSET and restore")
 	f.Func(control.FlagAheadOf, "with --in-place: restore only an archive that has gone on from the data at this `ID:OFFSET`",
 		func(text string) (err error) {

@@ -616,7 +616,7 @@ func (rp report) reconciling(others []metav1.Condition, verdict stall.Verdict) m
 		return condition(kind, true, v1alpha1.ReasonProgressing, "waiting for instances to become ready; status.members has the state of each")
 	case rp.writesAwaitGrowth():
 		return condition(kind, true, v1alpha1.ReasonGrowing,
-			"%s is full, and writes wait for more memory; the condition CanGrow says how far the resize has come", rp.status.Primary)
+			"%s is full, and writes wait for more memory; the condition CanGrow shows the progress of the resize", rp.status.Primary)
 	}
 	if c := withReason(others, v1alpha1.ReasonConfigPending, v1alpha1.ReasonLossBoundBegins); c != nil {
 		return condition(kind, true, c.Reason, "%s", c.Message)

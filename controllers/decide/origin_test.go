@@ -148,7 +148,7 @@ func TestAnyInstanceMayTakeOverWhileTheClusterMovesIn(t *testing.T) {
 func TestARefusalDoesNotPromiseThatTheOldServerTakesWrites(t *testing.T) {
 	c, obs := movingCluster()
 	c.Annotations = map[string]string{v1alpha1.AnnotationCutover: v1alpha1.CutoverStopWriters}
-	const why = "it goes on refusing writes"
+	const why = "it keeps refusing writes"
 	obs.Cutover = &FailedCutover{At: testNow, Failures: 1, Err: &instance.Error{Code: instance.CodeOrigin, Message: why}}
 	if answer := Decide(c, obs, testNow).DropCutover; answer == nil || !strings.Contains(answer.Message, why) || strings.Contains(answer.Message, "takes writes") {
 		t.Errorf("the answer is %+v", answer)

@@ -88,7 +88,7 @@ func (wd wording) wayToDataWithoutDisk() string {
 	case st.DiskIsShutDown() && best.Claim.HasVolume():
 		return wd.wayByRemount(best)
 	default:
-		return fmt.Sprintf(". %s has %s, and can lead as soon as it can write to its volume: repair its disk or its node. "+
+		return fmt.Sprintf(". %s has %s, and can be promoted once it can write to its volume: repair its disk or its node. "+
 			"If that volume is lost for good, delete the volume claim and the pod of %[1]s", best.Name, contentInWords(st))
 	}
 }
@@ -103,7 +103,7 @@ func betterToRepair(a, z *instance.Status) bool {
 
 func (w waitBlockedHasMore) explain(wd wording) string {
 	m, _ := wd.obs.Member(w.name)
-	message := fmt.Sprintf("%s has writes that %s lacks, and cannot lead: repair its disk", w.name, w.best)
+	message := fmt.Sprintf("%s has writes that %s lacks, and cannot be promoted: repair its disk", w.name, w.best)
 	if wd.facts.needsRemount(m) && m.Claim.HasVolume() {
 		message += wd.wayByRemount(m)
 	}

@@ -36,7 +36,7 @@ var (
 	descWriteAge = desc("replication_unreplicated_seconds",
 		"Age of the primary's oldest write that no replica has acknowledged, or fewer than Quorum or maxLoss asks for.")
 	descWritersHeld = desc("replication_writers_held_seconds_total",
-		"Time for which the primary has held its writers back until replicas catch up.")
+		"Time for which the primary has throttled or blocked writes until replicas catch up.")
 	descHoldsWriters = desc("replica_holds_writers",
 		"1 while the primary slows, stops or refuses writes until this replica has caught up.", "replica")
 	descWindow     = desc("window_bytes", "Bytes of the stream that are kept for partial resynchronizations.")

@@ -128,7 +128,7 @@ func iterationSpecs() []*Spec {
 		}},
 		{Name: "scan", Arity: -2, Flags: ReadOnly, Run: runScan, Doc: Doc{
 			Since: "2.8.0", Complexity: "O(1) for a call, O(N) for a whole iteration over N keys",
-			Summary: "Returns some of the keys, and a cursor to go on from",
+			Summary: "Returns some of the keys, and a cursor to continue from",
 			Tips:    []string{"nondeterministic_output", "request_policy:special", "response_policy:special"},
 			History: []Change{{"6.0.0", "Option `TYPE`."}},
 			Args: []Arg{

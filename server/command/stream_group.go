@@ -26,12 +26,12 @@ func xgroupSpec() *Spec {
 		Doc: Doc{Since: "5.0.0", Complexity: "Depends on the subcommand.", Summary: "Manages the consumer groups of a stream"},
 		Subcommands: []*Spec{
 			{Name: "create", Arity: -5, Flags: Write | DenyOOM, KeySpecs: key(KeyRW | KeyInsert), Run: runXGroupCreate, Doc: Doc{
-				Since: "5.0.0", Complexity: "O(1)", Summary: "Creates a group that goes on after an ID",
+				Since: "5.0.0", Complexity: "O(1)", Summary: "Creates a group that starts after an ID",
 				History: []Change{{"7.0.0", "Option `ENTRIESREAD`."}},
 				Args:    []Arg{Key(), group, id, Token("MKSTREAM").Opt(), read},
 			}},
 			{Name: "setid", Arity: -5, Flags: Write, KeySpecs: key(KeyRW | KeyUpdate), Run: runXGroupSetID, Doc: Doc{
-				Since: "5.0.0", Complexity: "O(1)", Summary: "Sets the ID after which a group goes on",
+				Since: "5.0.0", Complexity: "O(1)", Summary: "Sets the ID after which a group resumes",
 				History: []Change{{"7.0.0", "Option `ENTRIESREAD`."}},
 				Args:    []Arg{Key(), group, id, read},
 			}},
@@ -226,7 +226,7 @@ func runXGroupDelConsumer(c *Call) {
 func runXGroupHelp(c *Call) {
 	c.ReplyHelp(
 		"CREATE <key> <group> <id|$> [MKSTREAM] [ENTRIESREAD <n>]",
-		"    Create a group that goes on after <id>, or after the last entry.",
+		"    Create a group that starts after <id>, or after the last entry.",
 		"    MKSTREAM creates the stream when missing; ENTRIESREAD tells how many",
 		"    entries of the stream were read before, for the lag.",
 		"CREATECONSUMER <key> <group> <consumer>",
@@ -236,7 +236,7 @@ func runXGroupHelp(c *Call) {
 		"DESTROY <key> <group>",
 		"    Remove a group.",
 		"SETID <key> <group> <id|$> [ENTRIESREAD <n>]",
-		"    Let a group go on after <id>.",
+		"    Let a group resume after <id>.",
 	)
 }
 

@@ -31,7 +31,7 @@ var (
 func xnackSpec() *Spec {
 	return &Spec{Name: "xnack", Arity: -7, Flags: Write | Fast, Categories: CatStream, Run: runXNack, KeySpecs: streamUpdating, Doc: Doc{
 		Since: "8.8.0", Complexity: "O(1) for each ID",
-		Summary: "Gives entries that a consumer got back to the group, so that another consumer can take them at once",
+		Summary: "Gives entries that a consumer got back to the group, so that another consumer can take them immediately",
 		Args: []Arg{
 			Key(), NewArg("group", ArgString), OneOf("mode", Token("SILENT"), Token("FAIL"), Token("FATAL")),
 			Block("ids", NewArg("numids", ArgInteger), manyIDs).After("IDS"),

@@ -274,7 +274,7 @@ func sortedSetSamplers() []*Spec {
 		}},
 		{Name: "zscan", Arity: -3, Flags: ReadOnly, FirstKey: 1, LastKey: 1, Run: runZScan, Doc: Doc{
 			Since: "2.8.0", Complexity: "O(1) for a call, O(N) for a whole iteration over N members",
-			Summary: "Returns some of the members with their scores, and a cursor to go on from", Tips: unstable,
+			Summary: "Returns some of the members with their scores, and a cursor to continue from", Tips: unstable,
 			Args: []Arg{
 				Key(), NewArg("cursor", ArgInteger), NewArg("pattern", ArgPattern).After("MATCH").Opt(),
 				NewArg("count", ArgInteger).After("COUNT").Opt(), Token("NOSCORES").From("8.0.0").Opt(),

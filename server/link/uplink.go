@@ -376,7 +376,7 @@ func nextAttempt(pause time.Duration) string {
 	if pause <= time.Second {
 		return ""
 	}
-	return fmt.Sprintf(" (next attempt in %v, or at once after REPLICAOF or CONFIG SET)", pause)
+	return fmt.Sprintf(" (next attempt in %v, or immediately after REPLICAOF or CONFIG SET)", pause)
 }
 
 // tellFailure logs why there is no link. The error of a failed connection names the

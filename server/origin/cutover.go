@@ -119,7 +119,7 @@ func (p *Peer) refuseWrites(ctx context.Context, c Cutover, f fence) (remark str
 	if err != nil {
 		if undo := p.openFence(f); undo != nil {
 			open := strings.Replace(f.replicas, unreachable, "0", 1)
-			return "", fmt.Errorf("%w; and it goes on refusing writes until somebody sends it CONFIG SET %s %s: %w", err, minReplicas, open, undo)
+			return "", fmt.Errorf("%w; and it keeps refusing writes until somebody sends it CONFIG SET %s %s: %w", err, minReplicas, open, undo)
 		}
 		return "", err
 	}
@@ -141,7 +141,7 @@ func (p *Peer) demote(c Cutover, before time.Time, noConfig error) (remark strin
 	if !time.Now().Before(before) {
 		late := errors.New("it became a replica too late: its writers had waited long enough, and wrote again")
 		if _, undo := p.do("REPLICAOF", "NO", "ONE"); undo != nil {
-			return "", fmt.Errorf("%w; and it goes on refusing writes until somebody sends it REPLICAOF NO ONE: %w", late, undo)
+			return "", fmt.Errorf("%w; and it keeps refusing writes until somebody sends it REPLICAOF NO ONE: %w", late, undo)
 		}
 		return "", late
 	}

@@ -114,7 +114,7 @@ func clientDocs() map[string]command.Doc {
 		"client|capa":         {Since: "8.0.0", Summary: "Says what the client understands", Complexity: "O(N) with the number of capabilities", Args: []command.Arg{text("capability").Many()}},
 		"client|unblock": {Since: "5.0.0", Summary: "Ends the wait of another connection",
 			Args: []command.Arg{integer("client-id"), choice("timeout_error", "TIMEOUT", "ERROR").Opt()}},
-		"client|unpause": {Since: "6.2.0", Summary: "Lets waiting commands go on", Complexity: "O(N) with the number of waiting connections"},
+		"client|unpause": {Since: "6.2.0", Summary: "Resumes paused clients", Complexity: "O(N) with the number of waiting connections"},
 		"client|help":    {Since: "5.0.0", Summary: "Lists the subcommands"},
 	}
 }

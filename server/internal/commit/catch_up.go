@@ -59,7 +59,7 @@ func (c *Core) awaitCatchUp(r instance.HandoverRequest, target *link.Feed, now t
 		return nil
 	case now-u.advancedAt >= catchUpStall:
 		return &instance.Error{Code: instance.CodeHandoverTimeout, Message: fmt.Sprintf(
-			"instance %s lags, and has acknowledged nothing for %v; writes go on here", u.target, catchUpStall)}
+			"instance %s lags, and has acknowledged nothing for %v; writes continue here", u.target, catchUpStall)}
 	case began:
 		c.logger.Noticef("Instance %s is %v behind: writers are slowed until it has caught up", u.target, lag.Round(time.Millisecond))
 		c.host.Changed()

@@ -85,7 +85,7 @@ func (c *Core) pollHandover() {
 	doneWithReplies := func() bool { return late || !c.repliesAreComing() }
 	switch {
 	case target == nil:
-		c.failHandover(instance.CodeUnknownTarget, fmt.Sprintf("instance %s went away; writes go on here", h.target))
+		c.failHandover(instance.CodeUnknownTarget, fmt.Sprintf("instance %s went away; writes continue here", h.target))
 	case c.Check(c.End(), Need{Replica: target}) == Safe && doneWithReplies():
 		// A process that was frozen gets here long after the deadline. Its clients have given up, so their writes must
 		// not be proxied to the successor. Dating the handover back to the deadline lets HandoverPatience run out.
@@ -93,7 +93,7 @@ func (c *Core) pollHandover() {
 		c.logger.Noticef("Handed over to instance %s at offset %d; this instance takes no more writes in epoch %d", h.target, c.node.Offset(), c.machine.RoleEpoch())
 		c.endHandover(nil)
 	case late:
-		c.failHandover(instance.CodeHandoverTimeout, fmt.Sprintf("instance %s had acknowledged %d of %d bytes in time; writes go on here",
+		c.failHandover(instance.CodeHandoverTimeout, fmt.Sprintf("instance %s had acknowledged %d of %d bytes in time; writes continue here",
 			h.target, target.Progress().Confirmed, c.node.Offset()))
 	default:
 		h.timer = c.host.After(HandoverPoll, c.pollHandover)

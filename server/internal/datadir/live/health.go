@@ -115,7 +115,7 @@ func (l *Log) Advice(err error) string {
 	if found != nil {
 		lacksBytes = lacksBytes || found.FreeBytes < l.baseRoom()
 	}
-	const thenGoesOn = ". The server then goes on by itself"
+	const thenGoesOn = ". The server then recovers automatically"
 	dir := l.host.Config().AppendDirName
 	switch {
 	case found != nil && found.NoInodes && !lacksBytes:

@@ -300,7 +300,7 @@ func (l *Log) rewritten(job commit.Job, size, memory int64, err error) {
 			w.baseMemory = 0 // likelySnapshot may have been wrong, and each attempt fills the volume
 		}
 		if line, due := w.why.Tell(err.Error(), l.host.Now()); due {
-			l.logger.Warningf("Background AOF rewrite error: %s; the log goes on with its old base%s", line, l.Advice(err))
+			l.logger.Warningf("Background AOF rewrite error: %s; the AOF keeps its old base%s", line, l.Advice(err))
 		}
 		return
 	}
