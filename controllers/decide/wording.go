@@ -278,7 +278,7 @@ func (w waitWouldLose) explain(wd wording) string {
 	why := strings.Join(words, "; ")
 	if w.gaps[0].kind != gapAhead {
 		why = fmt.Sprintf(
-			"an acknowledged write may be on only %d of the %d voters, and these voters cannot show that nothing is missing: %s",
+			"an acknowledged write may be on only %d of the %d voters, and each of the following may have had such a write: %s",
 			w.holders, len(wd.status.Voters), why)
 	}
 	way := "accept the loss instead"

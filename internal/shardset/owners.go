@@ -68,7 +68,8 @@ func (s *situation) otherCopies() string {
 	case s.isNew() && len(s.spec.Archived) == 0:
 		return volumes + ". The store has no backup of this set"
 	}
-	return fmt.Sprintf("%s. The backup may have them too: restore it as a new set with \"kubectl lockstep restore NEW --from %s\"", volumes, s.spec.Name)
+	return fmt.Sprintf("%s. The backup may have them too: restore it as a new set with \"kubectl lockstep restore NEW --from %s\", "+
+		"and move your clients to that set", volumes, s.spec.Name)
 }
 
 // unlabelledClaims continues that sentence if a cluster with a shard's name has left claims without the set's label. A

@@ -179,7 +179,7 @@ func (p *Plan) Amend(obs *decide.Observation, changes map[string]inplace.Change)
 		_, obs.Size.CannotGrow = p.obstacle()
 	}
 	if autoscales && p.DelaysElection(p.reconfiguring) {
-		obs.Size.AwaitsRoom = "the instances grow to hold the restored data before a primary is chosen"
+		obs.Size.AwaitsRoom = "the restored data needs more memory, so the operator is resizing the pods before it chooses a primary"
 	}
 	obs.Size.StorageTooSmall, obs.Size.StorageRemark = p.ephemeralLimitTooLow(), p.volumesAboveSpec()
 }

@@ -50,7 +50,7 @@ func (p *Plan) Report(next *v1alpha1.LockstepCluster) {
 	case p.Size.Held:
 		condition.Reason = v1alpha1.ReasonAtCeiling
 		condition.Message = fmt.Sprintf("the instances have more memory than the new ceiling of %s, "+
-			"which is not applied until the data is known to fit", ceiling)
+			"which the operator applies once it has seen that the data fits; if this lasts, delete keys or raise the ceiling", ceiling)
 	case p.Growing, wasGrowing && p.reconfiguring:
 		condition.Status, condition.Reason = metav1.ConditionTrue, v1alpha1.ReasonGrowing
 		condition.Message = fmt.Sprintf("the memory limit grows to %s%s; the ceiling is %s",
@@ -259,7 +259,8 @@ func (p *Plan) AnnounceSteps(s *scope.Scope, was v1alpha1.SizeStatus) {
 		s.Note("MemoryGrown", "Grow", "the instances have %s, so maxmemory rises to %s", spell(now.ReachedBytes), human.Bytes(data))
 	}
 	if now.ReachedBytes > 0 && now.ReachedBytes < min(was.ReachedBytes, p.spec.Ceiling) {
-		s.Warn("MemoryReduced", "Grow", "not every instance can get %s, so maxmemory falls to %s, which holds the data",
+		s.Warn("MemoryReduced", "Grow",
+			"not every instance can get %s, so maxmemory falls to %s; the data still fits, and the condition CanGrow names the obstacle",
 			spell(was.ReachedBytes), human.Bytes(p.spec.Plan.MaxMemory(now.ReachedBytes)))
 	}
 	switch outage := now.Outage; {
@@ -267,7 +268,8 @@ func (p *Plan) AnnounceSteps(s *scope.Scope, was v1alpha1.SizeStatus) {
 		s.NoteOf(outage.Instance, "ExpandingOffline", "Grow", "%s is stopped until its volume has been expanded", outage.Instance)
 	case was.Outage != nil && now.NextOutageAt != nil:
 		s.WarnOf(was.Outage.Instance, "GrowthPostponed", "Grow",
-			"the volume of %s has not been expanded, and the instance is started again", was.Outage.Instance)
+			"the storage did not expand the volume of %s while that instance was stopped, so the operator starts it again, "+
+				"and retries later; kubectl describe pvc may say why", was.Outage.Instance)
 	}
 }
 

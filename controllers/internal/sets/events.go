@@ -38,7 +38,8 @@ func (p *pass) announce(was *v1alpha1.LockstepShardSetStatus) {
 		p.warn(v1alpha1.ReasonSlotsLost, lossInWords(st.LastLoss))
 	}
 	if r := st.Recovery; r != nil && r.BesideVolumes && was.Recovery == nil {
-		p.warn(string(v1alpha1.RecoveryRestored), "the volumes of an earlier set lack some slots, so the shards without volumes restore their backups: "+r.Message)
+		p.warn(string(v1alpha1.RecoveryRestored), "the volumes of an earlier set lack some slots, so the shards without volumes "+
+			"are restoring their backups, whose data may be older than that of the other shards: "+r.Message)
 	}
 	if c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionStalled); c != nil && holds(*c) && !meta.IsStatusConditionTrue(was.Conditions, c.Type) {
 		p.warnOfCondition(c)
