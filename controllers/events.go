@@ -108,7 +108,8 @@ func (p *pass) announceSlowLoadBalancer() {
 	const aws = "service.beta.kubernetes.io/aws-load-balancer-"
 	asked := p.Cluster.Spec.Services.ReadWrite.Annotations
 	if p.Cluster.Status.ObservedGeneration != p.Cluster.Generation && (asked[aws+"nlb-target-type"] == "ip" || asked[aws+"type"] == "nlb-ip") {
-		p.Warn("SlowLoadBalancer", "Route", "spec.services.readWrite asks AWS for IP targets, which take minutes to register after each change of primary: use instance targets")
+		p.Warn("SlowLoadBalancer", "Route", "spec.services.readWrite asks AWS for IP targets, "+
+			"which take minutes to register after each change of primary: use instance targets")
 	}
 }
 

@@ -207,7 +207,8 @@ func (r *aofReplay) judge(f *failedCommand, before int64) error {
 	if meaning == failedOnOwnData {
 		s.core.Bypass() // the base has changes that the stream has not
 		if r.passed++; r.passed <= passedLogged {
-			s.log.Warningf("A command of the append-only file, %s, fails: %s; the configuration lets this server's data differ from a primary's, so it continues",
+			s.log.Warningf("A command of the append-only file, %s, fails: %s; "+
+				"the configuration lets this server's data differ from a primary's, so it continues",
 				f.name, f.reason)
 		}
 	}

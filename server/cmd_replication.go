@@ -219,7 +219,8 @@ func (s *Server) warnOfPartialCopy() {
 	switch {
 	case u == nil:
 	case s.loader.Snapshot() != nil:
-		s.log.Warningf("The synchronization with master %s has not finished: this server keeps loading the snapshot that it has received, and gets nothing that came after it", u.Target())
+		s.log.Warningf("The synchronization with master %s has not finished: "+
+			"this server keeps loading the snapshot that it has received, and gets nothing that came after it", u.Target())
 	case s.repl.Incomplete():
 		s.log.Warningf("The synchronization with master %s has not finished: this server has given up its own data for a snapshot that could not be loaded", u.Target())
 		s.keepUnloaded()

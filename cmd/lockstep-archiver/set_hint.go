@@ -46,6 +46,7 @@ func (r readFlags) withSetHint(cmd *cobra.Command, failure error) error {
 	if outcome := restore.OutcomeOf(err); err != nil && outcome != control.TargetUnreachable && outcome != control.AmbiguousArchive {
 		return failure
 	}
-	return fmt.Errorf("%w, but %s is a shard set, whose archives lie beside it. Give kubectl lockstep restore --shards %d, and its other subcommands --set %[2]s. "+
+	return fmt.Errorf("%w, but %s is a shard set, whose archives lie beside it. "+
+		"Give kubectl lockstep restore --shards %d, and its other subcommands --set %[2]s. "+
 		"Give lockstep-archiver --set %[2]s, and leave /%[2]s out of --from", failure, r.set, max(1, shards))
 }

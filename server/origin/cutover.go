@@ -119,7 +119,8 @@ func (p *Peer) refuseWrites(ctx context.Context, c Cutover, f fence) (remark str
 	if err != nil {
 		if undo := p.openFence(f); undo != nil {
 			open := strings.Replace(f.replicas, unreachable, "0", 1)
-			return "", fmt.Errorf("%w; and it keeps refusing writes until somebody sends it CONFIG SET %s %s: %w", err, minReplicas, open, undo)
+			return "", fmt.Errorf("%w; and it keeps refusing writes until somebody sends it CONFIG SET %s %s: %w",
+				err, minReplicas, open, undo)
 		}
 		return "", err
 	}

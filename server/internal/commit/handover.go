@@ -93,7 +93,8 @@ func (c *Core) pollHandover() {
 		c.logger.Noticef("Handed over to instance %s at offset %d; this instance takes no more writes in epoch %d", h.target, c.node.Offset(), c.machine.RoleEpoch())
 		c.endHandover(nil)
 	case late:
-		c.failHandover(instance.CodeHandoverTimeout, fmt.Sprintf("instance %s had acknowledged %d of %d bytes in time; writes continue here",
+		c.failHandover(instance.CodeHandoverTimeout, fmt.Sprintf(
+			"instance %s had acknowledged %d of %d bytes in time; writes continue here",
 			h.target, target.Progress().Confirmed, c.node.Offset()))
 	default:
 		h.timer = c.host.After(HandoverPoll, c.pollHandover)

@@ -51,7 +51,8 @@ func (p *plugin) lostWritesCommand() *cobra.Command {
 	f.StringVar(&l.until, "until", "", "leave out what was written at this time and later")
 	f.IntVar(&l.query.Limit, "limit", 20, "how many writes to list; all are counted, and -o commands and -o resp print all")
 	f.StringVar(&l.file, "file", "", "read only the file of this name, as the event TailSaved gives it")
-	f.StringVarP(&l.format, "output", "o", "", "json or yaml; commands, one on each line, for kubectl lockstep cli; or resp, for redis-cli --pipe")
+	f.StringVarP(&l.format, "output", "o", "",
+		"json or yaml; commands, one on each line, for kubectl lockstep cli; or resp, for redis-cli --pipe")
 	f.StringVar(&l.login.instance, "instance", "", "ask only this instance")
 	f.DurationVar(&p.timeout, "timeout", 0, "give up after this long, such as 5m")
 	l.login.addUserFlags(cmd)
