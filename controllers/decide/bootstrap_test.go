@@ -216,7 +216,8 @@ func TestABackupLeadsWhenNothingElseIsLeft(t *testing.T) {
 				obs.Members[2].View.HeardAt = ago(time.Minute)
 			}
 			step := carryOut(t, c, obs)
-			if step.Why != WhyNoMajority || strings.Contains(step.Message, "demo-3 is not fenced, because its volume holds 70 keys") != heard ||
+			namesTheData := strings.Contains(step.Message, "demo-3 takes no part in the election, because its volume holds 70 keys")
+			if step.Why != WhyNoMajority || namesTheData != heard ||
 				strings.Contains(step.Message, "unreachable instances: demo-3") == heard {
 				t.Errorf("demo-3 is heard: %t; got %s (%s)", heard, step.Why, step.Message)
 			}

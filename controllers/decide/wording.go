@@ -77,7 +77,7 @@ func (w waitNoMajority) explain(wd wording) string {
 			words = append(words, name+" cannot be fenced until it can write to its volume")
 		case wd.source.isLoadedOutsider(m):
 			words = append(words, fmt.Sprintf(
-				"%s is not fenced, because its volume holds %s that are not the cluster's: "+
+				"%s takes no part in the election, because its volume holds %s that are not the cluster's: "+
 					"if you do not need that data, delete the volume claim and the pod of %s",
 				name, contentInWords(m.View.Status), name))
 		default:
@@ -165,8 +165,8 @@ func (w waitStaleCandidate) explain(wd wording) string {
 	if _, millis := lostSpan(lastStatusOf(from.View, old.BootID), best.View.Status); millis != nil && w.name == old.Name {
 		lost += " of writes, made within " + human.Seconds(*millis)
 	}
-	return fmt.Sprintf("the best replica %s is stale, and promoting it would lose at least %s. The operator waits for %s to come back: "+
-		"for %v, for as long as Kubernetes is about to restart it, and while it makes progress loading its data. "+
+	return fmt.Sprintf("the best replica %s is stale, and promoting it would lose at least %s. The operator waits for %s to come back "+
+		"for %v, and longer if Kubernetes is about to restart it or it is loading its data. "+
 		"To promote %[1]s now: %[5]s", w.best, lost, w.name, restartGrace, wd.acceptLossCommand())
 }
 

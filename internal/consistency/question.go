@@ -53,7 +53,8 @@ func (s *situation) describeDispute() advice {
 		return s.describeDifferenceFromSource(when)
 	case s.answered():
 		return s.advise(v1alpha1.ReasonDisputeOpen, fmt.Sprintf(
-			"the instances had different data %s, and you have chosen the data of %s. The next check of all instances has to confirm it",
+			"the instances had different data %s, and you have chosen the data of %s. "+
+				"The warning ends when the operator's next check finds that all instances agree",
 			when, primary.Name))
 	case len(different) == 0 && len(excluded) > 0:
 		problem := fmt.Sprintf("the excluded replica %s differed from the other instances %s, and is not repaired, "+
@@ -72,7 +73,7 @@ func (s *situation) describeDispute() advice {
 			},
 			option{when: "If the primary is right, resync each replica", remedy: resync(majority[0])})
 	case len(majority) > 0 && s.everyPartyCompared():
-		problem := fmt.Sprintf("%s differed from the primary %s and a majority %s, "+
+		problem := fmt.Sprintf("%s differed from the primary %s and from most other instances %s, "+
 			"but you have not yet said which data is right after an earlier difference. %s", list(different), primary.Name, when, inspect)
 		return s.advise(v1alpha1.ReasonDisputeOpen, problem,
 			option{when: "If the primary is right, confirm that, and the operator then repairs the others",

@@ -56,7 +56,8 @@ func (c Cluster) whyImpossible() string {
 	tooOld := c.names(Member.tooOld)
 	switch {
 	case c.Origin != "":
-		return fmt.Sprintf("%s replicates from %s, so it cannot start a check and only takes part in those of that source: start one there", c.Name, c.Origin)
+		return fmt.Sprintf("%s replicates from %s, so it cannot start a check of consistency: "+
+			"if that source is a Lockstep cluster, run kubectl lockstep verify on the source, which checks both", c.Name, c.Origin)
 	case len(c.Members) == 1:
 		return singleInstance
 	case len(reachable) == 0:

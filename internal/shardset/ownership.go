@@ -217,7 +217,8 @@ func (a attribution) refusedAdoption(c FoundCluster) *Obstacle {
 	if c.Owner != OwnedByNobody || c.Set != "" {
 		return obstacle(WhyCannotAdopt, "cluster %s belongs to another set or controller: create the set again with another spec.adopt", c.Name)
 	}
-	return obstacle(WhyCannotAdopt, "cluster %s has not been released for adoption, which cannot be undone. To release it: kubectl annotate lsc -n %s %[1]s --overwrite %[3]s=%s",
+	return obstacle(WhyCannotAdopt, "cluster %s has not been released for adoption. "+
+		"Adoption makes it a shard of this set for good. To release it: kubectl annotate lsc -n %s %[1]s --overwrite %[3]s=%s",
 		c.Name, a.Namespace, adoptBy, a.Name)
 }
 
