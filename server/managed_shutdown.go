@@ -30,7 +30,8 @@ func (s *Server) awaitSuccessor() bool {
 	s.expectReaders()
 	hasReaders := s.stopping.signal == "SIGTERM" && now < m.lateClients.readersUntil
 	if hasReaders {
-		s.stopping.readersUntil = min(m.lateClients.readersUntil, now+s.longestWaitForReaders())
+		disk, _ := s.diskHealth()
+		s.stopping.readersUntil = min(m.lateClients.readersUntil, now+longestWaitForReaders(disk))
 	}
 	if s.config.ShutdownTimeout != 0 && (hasReaders || s.proxy.Active() || s.core.HandedOver()) {
 		return true // clients have yet to find another replica, or the successor of this former primary
@@ -49,8 +50,8 @@ func (s *Server) awaitSuccessor() bool {
 
 // longestWaitForReaders is short if the file system has shut down, because writes may be waiting for the next pod's mount. The wait
 // is never zero: if the primary has just died, the election still has to learn what this process has acknowledged.
-func (s *Server) longestWaitForReaders() time.Duration {
-	if disk, _ := s.diskHealth(); disk != nil && disk.ShutDown {
+func longestWaitForReaders(disk *instance.Disk) time.Duration {
+	if disk != nil && disk.ShutDown {
 		return instance.LeastRoutingDelay
 	}
 	return instance.LongestRoutingDelay
