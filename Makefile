@@ -69,6 +69,11 @@ test: ## Unit tests, a short simulation and a failover; needs no root
 test-all: ## Also real peers, clients and Kubernetes nodes; needs root
 	@$(STAGES) packages peers $(TEST_STAGES) $(MORE_STAGES)
 
+# What .ci/run does while it installs programs. The compiler is faster with fewer collections, but the tests must not inherit that.
+.PHONY: ci-compile
+ci-compile:
+	GOGC=400 go list -pgo=off -test -deps -export -f '{{""}}' ./...
+
 # What .ci/run does after `make test`.
 .PHONY: ci-rest
 ci-rest:
@@ -203,7 +208,9 @@ ONE_GOROUTINE = command.* dataset store.* rdb lua script log $(addprefix interna
 RACE_PACKAGES = $$(go list ./controllers/... ./server/... ./test/server/... ./internal/... ./api/... | grep -v $(ONE_GOROUTINE:%=-e '/server/%$$'))
 # These move so much data that they take half of the race detector's time. The tests of server and of replication reach most of their code.
 MUCH_DATA = api/instance internal/keycopy server/check server/snapshot $(addprefix test/server/,connections moves persistence)
-SHORT_RACE_PACKAGES = $$(printf '%s\n' $(RACE_PACKAGES) | grep -v $(MUCH_DATA:%=-e '/lockstep/%$$'))
+# These would compile the clients of Kubernetes and of the clouds a second time.
+LARGE_LIBRARIES = controllers.* api/v1alpha1.* internal/rig.* internal/archive/bucket/cloud
+SHORT_RACE_PACKAGES = $$(printf '%s\n' $(RACE_PACKAGES) | grep -v $(patsubst %,-e '/lockstep/%$$',$(MUCH_DATA) $(LARGE_LIBRARIES)))
 # The random histories of the sizing simulation, which test-simulations has played.
 SKIP_HISTORIES = -skip '^TestHistories(OfASet)?$$'
 RACE_TEST = KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(SKIP_HISTORIES)
@@ -214,7 +221,7 @@ test-race: ## The race detector over everything that has more than one goroutine
 
 ##@ Stages of CI, some of which need root
 .PHONY: test-race-short
-test-race-short: ## The race detector, without the packages whose tests move much data
+test-race-short: ## The race detector, without the operator and the packages whose tests move much data
 	$(RACE_TEST) $(SHORT_RACE_PACKAGES)
 
 # test/control takes as long as all others together, so it begins first. CI fails if a package that needs an API server
