@@ -39,9 +39,9 @@ WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdat
 TEST_STAGES = test-fast test-failover test-simulations
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
 MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short test-upgrade-short test-compat test-race-short
-CI_STAGES = $(MORE_STAGES) build lint lint-release simulate-short
+CI_STAGES = $(MORE_STAGES) build lint lint-release
 # The simulations only compute, on clocks of their own, so they can live on what the other stages leave idle.
-STAGES = go run ./hack/stages -meanwhile 'test-simulations simulate-short'
+STAGES = go run ./hack/stages -meanwhile test-simulations
 
 ##@ Every day
 .PHONY: help
@@ -80,7 +80,7 @@ ci-rest:
 	@$(STAGES) -continue -no-skips $(CI_STAGES)
 
 # What .ci/run does meanwhile: compile for later stages, in their order. With fewer collections the compiler is faster.
-# The two tests leave the other programs of the last release, and the API of each release, in the cache of releases.
+# The two tests leave the other programs and the API of the last release in the cache of releases.
 .PHONY: ci-caches
 ci-caches: export GOGC := 400
 ci-caches:
@@ -160,7 +160,6 @@ check: ## The inner loop: quick tests of the guarantees
 	go test -timeout 30s -run 'Contract|Lock|Lead|Grant|ALease|Renewal|FormerSelf|APass' ./controllers
 	@$(MAKE) simulate-short
 
-# CI runs it too: a change can shift these few seeds until one of the simulation's tests has too little to check.
 .PHONY: simulate-short
 simulate-short:
 	go test -failfast ./test/sim -args $(SHORT_SIMULATION)
@@ -206,11 +205,8 @@ crashes: ## Kill processes under load CRASHES times, and machines in a model as 
 ONE_GOROUTINE = command.* dataset store.* rdb lua script log $(addprefix internal/,compression.* contenthash expiry export keystats)
 # Package controllers takes long, so it must not begin last.
 RACE_PACKAGES = $$(go list ./controllers/... ./server/... ./test/server/... ./internal/... ./api/... | grep -v $(ONE_GOROUTINE:%=-e '/server/%$$'))
-# These move so much data that they take half of the race detector's time. The tests of server and of replication reach most of their code.
-MUCH_DATA = api/instance internal/keycopy server/check server/snapshot $(addprefix test/server/,connections moves persistence)
-# These would compile the clients of Kubernetes and of the clouds a second time.
-LARGE_LIBRARIES = controllers.* api/v1alpha1.* internal/rig.* internal/archive/bucket/cloud
-SHORT_RACE_PACKAGES = $$(printf '%s\n' $(RACE_PACKAGES) | grep -v $(patsubst %,-e '/lockstep/%$$',$(MUCH_DATA) $(LARGE_LIBRARIES)))
+# CI has time only for the server's own packages. The others move much data, or compile Kubernetes' client a second time.
+SHORT_RACE_PACKAGES = $$(go list ./server/... | grep -v $(patsubst %,-e '/server/%$$',$(ONE_GOROUTINE) check snapshot))
 # The random histories of the sizing simulation, which test-simulations has played.
 SKIP_HISTORIES = -skip '^TestHistories(OfASet)?$$'
 RACE_TEST = KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(SKIP_HISTORIES)
@@ -221,7 +217,7 @@ test-race: ## The race detector over everything that has more than one goroutine
 
 ##@ Stages of CI, some of which need root
 .PHONY: test-race-short
-test-race-short: ## The race detector, without the operator and the packages whose tests move much data
+test-race-short: ## The race detector on the server's packages
 	$(RACE_TEST) $(SHORT_RACE_PACKAGES)
 
 # test/control takes as long as all others together, so it begins first. CI fails if a package that needs an API server

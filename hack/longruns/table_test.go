@@ -16,7 +16,7 @@ var update = flag.Bool("update", false, "rewrite the lists in long.yaml and CONT
 
 // notLong are the targets that run tests, and are neither a stage of CI, nor a benchmark, nor a long run.
 var notLong = []string{
-	"test-all", "test-long", "test-quickstart", "test-manifests", // sums and parts of other targets
+	"test-all", "test-long", "test-quickstart", "test-manifests", "simulate-short", // sums and parts of other targets
 	"docs", "availability-table", // generators
 	"ci-caches", // runs parts of later stages for what they leave in caches
 }

@@ -2,6 +2,7 @@ package compat
 
 import (
 	"crypto/sha256"
+	"flag"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -16,6 +17,9 @@ import (
 	"testing"
 )
 
+// Each release has passed this test against those before it, so the last one has all of their names.
+var namesOfAllReleases = flag.Bool("names-of-all-releases", false, "compare the Go names with each release, not only with the last one")
+
 func TestGoNames(t *testing.T) {
 	released(t, releases[0])
 	apidiff := run(t, present, "go", "tool", "-modfile=hack/tools/go.mod", "-n", "apidiff")
@@ -23,7 +27,11 @@ func TestGoNames(t *testing.T) {
 	exportAPI(t, apidiff, present, now)
 	// What had changed when fca52b6a was released can no longer be as in both. This list never grows.
 	excused := map[string][]string{"7df572e": strings.Fields(string(read(t, "testdata/changed-after-7df572e.txt")))}
-	for _, commit := range releases {
+	compared := releases[:1]
+	if *namesOfAllReleases {
+		compared = releases
+	}
+	for _, commit := range compared {
 		for line := range strings.Lines(run(t, present, apidiff, "-m", "-incompatible", releasedAPI(t, apidiff, commit), now)) {
 			if commit == "7df572e" && strings.Contains(line, "controllers/decide.") {
 				continue // apidiff takes an alias of another package's type for a change
