@@ -34,10 +34,6 @@ func options(address, password string) *redis.Options {
 	return &redis.Options{Addr: address, Password: password, MaxRetries: -1, DialTimeout: time.Second, ReadTimeout: 2 * time.Second, PoolSize: 1}
 }
 
-func (c *cluster) client(address string) *redis.Client {
-	return redis.NewClient(options(address, c.password()))
-}
-
 func (c *cluster) annotate(key, value string) {
 	c.t.Helper()
 	o := c.get()
