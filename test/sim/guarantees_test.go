@@ -136,7 +136,8 @@ var faultPlantings = map[string][][2]string{
 	},
 	"internal/failover/driver.go": {
 		{`self.GrantedFrom = d.Host.Grants().From()`, `if !planted("own-grants") { $ }`},
-		{`if c.peerLeftAt.After(self.GrantedFrom)`, `$ && !planted("forgotten-replica")`},
+		// A voter without a node has also lost its last pod, and each of the two waits would hide the lack of the other.
+		{`if c.peerLeftAt.After(self.GrantedFrom)`, `$ && !planted("forgotten-replica", "no-node-never-voted")`},
 		{`if !lock.LedAt(storedBy)`, `$ && !planted("unknown-successor")`},
 		{`return d.mayElect()`, `$ || planted("replaced-elects", "unknown-successor")`},
 		{`return d.Host.Lock().MayOrder(d.Host.Now())`, `$ || planted("deposed-orders", "unknown-successor")`},
