@@ -170,16 +170,21 @@ func successorIsLost(seed uint64) *world {
 	return w
 }
 
-// lastVoterLosesItsNode cuts the primary off together with a replica, which keeps the lease alive until its pod is deleted. The next
-// pod finds no node. The operator has never heard that replica, so only the API server can tell that the lease will end.
-func lastVoterLosesItsNode(seed uint64) *world {
-	w, primary, replicas := newHealthyWorld("async", seed)
-	defer w.end()
+// cutOffWithFirstReplica leaves the primary a majority, out of reach of the operator and of the second replica.
+func (w *world) cutOffWithFirstReplica(primary *server, replicas []*server) {
 	for _, s := range []*server{primary, replicas[0]} {
 		s.lasting.nodeCutAt = w.now
 		w.cutPair(s.name, replicas[1].name, forGood)
 		w.cutPair(s.name, w.operators[0].name, forGood)
 	}
+}
+
+// lastVoterLosesItsNode cuts the primary off together with a replica, which keeps the lease alive until its pod is deleted. The next
+// pod finds no node. The operator has never heard that replica, so only the API server can tell that the lease will end.
+func lastVoterLosesItsNode(seed uint64) *world {
+	w, primary, replicas := newHealthyWorld("async", seed)
+	defer w.end()
+	w.cutOffWithFirstReplica(primary, replicas)
 	w.operators[0].start()
 	w.run(w.now + 30*time.Second)
 	w.unschedulable[replicas[0]] = true
@@ -212,11 +217,7 @@ func primaryReturnsEmpty(seed uint64) *world {
 func replacedWhileCutOff(seed uint64) *world {
 	w, primary, replicas := newHealthyWorld("async", seed)
 	defer w.end()
-	for _, s := range []*server{primary, replicas[0]} {
-		s.lasting.nodeCutAt = w.now
-		w.cutPair(s.name, replicas[1].name, forGood)
-		w.cutPair(s.name, w.operators[0].name, forGood)
-	}
+	w.cutOffWithFirstReplica(primary, replicas)
 	w.run(w.now + 3*time.Second)
 	// A simulated instance has one process, so the operator is only told of the second.
 	successor := replicas[1].status()
