@@ -85,7 +85,13 @@ func TestAReplicaWithAListenerWakesUpForEachWrite(t *testing.T) {
 		"a subscriber": func(p *batchingPair, t *testing.T) { p.replica.Client(t).Do("SUBSCRIBE", "news") },
 		"tracking":     func(p *batchingPair, t *testing.T) { p.replica.Client(t).Must("OK", "CLIENT", "TRACKING", "ON") },
 		"a monitor":    func(p *batchingPair, t *testing.T) { p.replica.Client(t).Must("OK", "MONITOR") },
-		"WAIT":         func(p *batchingPair, _ *testing.T) { p.write(1); p.writer.Must("1", "WAIT", "1", "0") },
+		"WAIT": func(p *batchingPair, _ *testing.T) {
+			// A WAIT that a periodic acknowledgement has satisfied already asks the replica nothing. One for two replicas always asks.
+			p.write(1)
+			p.writer.Do("WAIT", "2", "1")
+			p.write(1)
+			p.writer.Must("1", "WAIT", "1", "0")
+		},
 		"a blocked client": func(p *batchingPair, t *testing.T) {
 			p.replica.Client(t).Send("XREAD", "BLOCK", "0", "STREAMS", "s", "$")
 			p.reader.AwaitBlocked(1)
