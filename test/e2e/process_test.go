@@ -18,10 +18,13 @@ func processOf(t *testing.T, pod *corev1.Pod, program string) int {
 	return processIn(t, string(pod.UID), program)
 }
 
+// clusterPrefix begins the names of the local Kubernetes' cgroups and network namespaces.
+func clusterPrefix() string { return "lockstep" + os.Getenv("CLUSTER_NUMBER") }
+
 // processOnNode returns the machine's process ID of a node's own program, such as its kubelet.
 func processOnNode(t *testing.T, node, program string) int {
 	t.Helper()
-	return processIn(t, "/lockstep/"+node+"/system", program)
+	return processIn(t, "/"+clusterPrefix()+"/"+node+"/system", program)
 }
 
 // processIn finds a program by a part of the name of its control group. The nodes' processes are

@@ -157,7 +157,7 @@ func (e *episode) nodeFault(what string, effect robustness.Effect) robustness.Fa
 // setCable cuts a node off or connects it, as hack/cluster does, but within milliseconds.
 func setCable(t *testing.T, node string, connected bool) {
 	state := map[bool]string{false: "0", true: "3"}[connected]
-	out, err := exec.Command("bridge", "-n", "lockstep-switch", "link", "set", "dev", "port-"+node, "state", state).CombinedOutput()
+	out, err := exec.Command("bridge", "-n", clusterPrefix()+"-switch", "link", "set", "dev", "port-"+node, "state", state).CombinedOutput()
 	if err != nil {
 		t.Errorf("set the cable of %s: %v: %s", node, err, out)
 	}

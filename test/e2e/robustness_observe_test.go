@@ -48,7 +48,7 @@ func (c *cluster) dialFromItsNode(ctx context.Context, name string) (net.Conn, e
 	go func() {
 		runtime.LockOSThread() // for good: the thread ends with this goroutine, and takes its namespace along
 		var d dialed
-		if d.err = enterNetwork("/run/netns/lockstep-" + pod.Spec.NodeName); d.err == nil {
+		if d.err = enterNetwork("/run/netns/" + clusterPrefix() + "-" + pod.Spec.NodeName); d.err == nil {
 			d.conn, d.err = (&net.Dialer{Timeout: time.Second}).DialContext(ctx, "tcp", net.JoinHostPort(pod.Status.PodIP, "6379"))
 		}
 		result <- d

@@ -87,6 +87,12 @@ return_machine() {
 		done <"$STATE/sysctls"
 	fi
 	if [[ -f $STATE/made-folders ]]; then
+		# Removing a mount point would unmount it in another cluster's nodes, so the last cluster removes them.
+		for folder in /var/lib/lockstep*-cluster; do
+			[[ $folder != "$STATE" ]] || continue
+			cat "$STATE/made-folders" >>"$folder/made-folders"
+			return
+		done
 		# Deepest first. One that is not empty belongs to somebody else by now.
 		while read -r folder; do
 			[[ -z $(ls -A "$folder" 2>/dev/null) ]] || continue

@@ -7,18 +7,23 @@ readonly WORKERS=(w1 w2 w3)
 readonly NODES=("$CONTROL_PLANE" "${WORKERS[@]}")
 
 # Network namespaces and, below every cgroup controller, the cluster's folder.
-readonly NAMESPACE_PREFIX=lockstep
+# Clusters with different numbers run side by side.
+[[ ${CLUSTER_NUMBER:-} =~ ^[0-9]*$ ]] || {
+	echo "CLUSTER_NUMBER=$CLUSTER_NUMBER is not a number; use one such as 2, or leave it unset" >&2
+	exit 2
+}
+readonly NAMESPACE_PREFIX=lockstep${CLUSTER_NUMBER:-}
 readonly SWITCH=$NAMESPACE_PREFIX-switch
-readonly CGROUP=lockstep
+readonly CGROUP=$NAMESPACE_PREFIX
 
 # What the running cluster has on disk; `down` removes all of it.
-readonly STATE=/var/lib/lockstep-cluster
+readonly STATE=/var/lib/$NAMESPACE_PREFIX-cluster
 readonly CERTIFICATES=$STATE/certificates
 readonly ADMIN_KUBECONFIG=$CERTIFICATES/admin.kubeconfig
 # The programs that the running cluster uses: a link into the cache of builds.
 readonly PROGRAMS=$STATE/programs
 # Held while the cluster is being changed. It outlives the state folder.
-readonly LOCK=/run/lockstep-cluster.lock
+readonly LOCK=/run/$NAMESPACE_PREFIX-cluster.lock
 
 # Built programs. They outlive the cluster and the clone that built them.
 readonly CACHE=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/lockstep/cluster
