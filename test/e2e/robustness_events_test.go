@@ -88,7 +88,9 @@ func (e *episode) kill(instance string) {
 	hasExited := func() bool { return pid == 0 || syscall.Kill(pid, 0) != nil }
 	go func() {
 		if !within(steadyFor, hasExited) {
-			e.beginUntil(robustness.Fault{Name: instance + " cannot exit", Silences: true}, hasExited)
+			e.beginUntil(robustness.Fault{
+				Name: instance + " cannot exit", Impairs: []string{instance}, Effect: robustness.Silent, Silences: true,
+			}, hasExited)
 		}
 	}()
 }
