@@ -68,16 +68,23 @@ func (s *Server) sendClientsAway() {
 // their requests.
 func (s *Server) sendLateClientsAway() {
 	s.reactor.After(s.managed.lateClients.delay(), func() {
-		if s.managed.machine.Role() != instance.RoleReplica {
-			return
-		}
-		for _, c := range s.conns {
-			if cameForPrimary(c) {
-				s.closeAfterReply(c)
+		lastLateClient := s.nextClientID
+		s.reactor.After(shortConnection, func() {
+			if s.managed.machine.Role() != instance.RoleReplica {
+				return
 			}
-		}
+			for _, c := range s.conns {
+				if c.id <= lastLateClient && cameForPrimary(c) {
+					s.closeAfterReply(c)
+				}
+			}
+		})
 	})
 }
+
+// shortConnection is how long the last of the late clients may stay. An application that connects for each of its requests leaves
+// by itself within that time, and has no pool that would retry after a close.
+const shortConnection = time.Second
 
 func cameForPrimary(c *conn) bool {
 	return c.flags&(flagReplica|flagPrimary|flagCloseAfterReply|flagPassed) == 0 && !c.followsRedirects()

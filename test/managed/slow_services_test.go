@@ -39,6 +39,34 @@ func TestLateClientsAreProxiedForTheRoutingDelay(t *testing.T) {
 	}
 }
 
+// At the end of the routing delay a former primary closed every connection, also that of a reader who had only just logged in.
+func TestOnlyLastingReadersAreSentAwayAfterASwitchover(t *testing.T) {
+	t.Parallel()
+	old, next := leavingPair(t, newCluster(t, longLease))
+	handOver(old, next)
+	old.followSlowly(2, next, instance.LeastRoutingDelay)
+	isServed := func(c *servertest.Client) bool {
+		c.Send("PING")
+		_, err := c.Read()
+		return err == nil
+	}
+	lasting := old.Client(t)
+	connectedAt, brief := time.Now(), old.Client(t)
+	servertest.Until(t, "the lasting reader is sent away", func() error {
+		// The connections overlap, so one is open at every moment.
+		now, following := time.Now(), old.Client(t)
+		if !isServed(brief) && time.Since(connectedAt) < time.Second {
+			t.Fatalf("a reader was disconnected after %v", time.Since(connectedAt))
+		}
+		brief.Close()
+		connectedAt, brief = now, following
+		if isServed(lasting) {
+			return syscall.EAGAIN
+		}
+		return nil
+	})
+}
+
 // In a node pool's upgrade the primary moves again before all nodes know of the last move.
 func TestLateClientsOutliveTheNextSwitchover(t *testing.T) {
 	t.Parallel()
