@@ -1,6 +1,7 @@
 package commit
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/link"
@@ -10,9 +11,9 @@ import (
 // long command. If a majority then confirms the lease, no other primary was elected meanwhile: an instance that obeys a
 // newer epoch confirms no older lease. So the writes are valid.
 //
-// Therefore replies wait until the lease is confirmed or the role is lost. New writes are refused, except after a long
-// command: writes that arrived before the server could read any acknowledgement wait as well. No client waits longer
-// than one more lease duration, because by then the client is more likely to find another primary.
+// Therefore replies wait until the lease is confirmed or the role is lost. New writes are refused, unless there is
+// reason to expect a confirmation: see expectsConfirmation. No client waits longer than one more lease duration,
+// because by then the client is more likely to find another primary.
 
 // lease is the state that decides whether replies which need the primary's lease may leave.
 type lease struct {
@@ -26,6 +27,8 @@ type lease struct {
 	// verdict says whether the lease of the present generation lets replies leave, as of the last Ready.
 	verdict Verdict
 
+	// validAt is when a Ready last found the lease valid.
+	validAt time.Duration
 	// tooBusyUntil is until when a long iteration explains an expired lease: see wasTooBusy.
 	tooBusyUntil time.Duration
 
@@ -33,8 +36,8 @@ type lease struct {
 	confirmTimer link.Timer
 	// confirmDeadline is when the wait for a confirmation ends.
 	confirmDeadline time.Duration
-	// expiredWhileBusy is what wasTooBusy reported when the wait began.
-	expiredWhileBusy bool
+	// holdsRequests is what expectsConfirmation reported when the wait began.
+	holdsRequests bool
 }
 
 // NeedLease records that the session's unsent replies may leave only under the lease of the present role.
@@ -86,7 +89,7 @@ func (c *Core) judgeLease() {
 	verdict := Wait
 	switch {
 	case c.machine.MayReply(now):
-		verdict = Safe
+		verdict, l.validAt = Safe, now
 	case !c.machine.ActingPrimary(), l.confirmTimer != nil && now >= l.confirmDeadline:
 		verdict = Unknown
 	case longIteration:
@@ -103,6 +106,21 @@ func (c *Core) judgeLease() {
 	}
 }
 
+// expectsConfirmation reports whether something other than a partition explains an expired lease.
+func (c *Core) expectsConfirmation(now time.Duration) bool {
+	return c.wasTooBusy(now) || c.replicasOnlyLag(now)
+}
+
+// replicasOnlyLag reports whether the lease has only just expired, although a replica still acknowledges. Replicas that lag
+// leave the lease to the operator, whose grants pause when a drain evicts the leading operator.
+func (c *Core) replicasOnlyLag(now time.Duration) bool {
+	duration := c.node.Lease()
+	return now-c.lease.validAt < duration && slices.ContainsFunc(c.node.Feeds(), func(f *link.Feed) bool {
+		p := f.Progress()
+		return f.InstanceID() != "" && p.HasAcked && now-p.AckedAt < duration/2
+	})
+}
+
 // wasTooBusy reports whether an expired lease can be explained by the server having been too busy to read
 // acknowledgements. The explanation holds during a long iteration, and for half a lease after it: the next heartbeat
 // may need one iteration to pass the disk, and its acknowledgement another iteration to be read.
@@ -114,18 +132,17 @@ func (c *Core) wasTooBusy(now time.Duration) bool {
 // does nothing if the wait has already begun.
 func (c *Core) awaitConfirmation(now time.Duration) {
 	if l := &c.lease; l.confirmTimer == nil {
-		l.expiredWhileBusy, l.confirmDeadline = c.wasTooBusy(now), now+c.node.Lease()
+		l.holdsRequests, l.confirmDeadline = c.expectsConfirmation(now), now+c.node.Lease()
 		l.confirmTimer = c.host.After(c.node.Lease(), func() {}) // wakes the event loop, so that a Ready sees the deadline
 	}
 }
 
 // AwaitsLease reports whether a request that lacks the lease should wait for Ready.Resume instead of being refused. A
-// request waits if the server was too busy to read the acknowledgements, and AwaitsLease then begins the wait for a
-// confirmation.
+// request waits if a confirmation is expected, and AwaitsLease then begins the wait for that.
 func (c *Core) AwaitsLease() bool {
 	// Only a primary's lease can be confirmed. Any other wait would end with the next Ready, and begin again at once.
-	if now := c.host.Elapsed(); c.machine.ActingPrimary() && c.wasTooBusy(now) {
+	if now := c.host.Elapsed(); c.machine.ActingPrimary() && c.expectsConfirmation(now) {
 		c.awaitConfirmation(now)
 	}
-	return c.lease.confirmTimer != nil && c.lease.expiredWhileBusy
+	return c.lease.confirmTimer != nil && c.lease.holdsRequests
 }

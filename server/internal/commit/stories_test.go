@@ -51,6 +51,10 @@ func TestStories(t *testing.T) {
 		"nor for the disk without a lease":                     "cluster always write reply=advance 1100ms reply=stall 1s reply=drop",
 		"after a long command writes wait for the lease":       "cluster long reply=none 1ms awaits=true",
 		"without one they are refused":                         "cluster 1100ms reply=none awaits=false",
+		"unless a lagging replica still acknowledges":          "cluster bulk reply=none 900ms reply=none 200ms ack-some awaits=true",
+		"which holds writes for only one more lease": "cluster bulk reply=none 900ms reply=none 200ms ack-some awaits=true " +
+			"1s ack-some reply=none resumed=true awaits=false",
+		"a replica that has gone silent holds none": "cluster bulk reply=none ack-some 900ms reply=none 200ms awaits=false",
 
 		"in quorum mode a write waits for a replica": "cluster quorum write reply=advance ack reply=release",
 		"and so does who reads it":                   "cluster quorum other read reply=advance ack reply=release",
