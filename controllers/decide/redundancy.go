@@ -141,7 +141,7 @@ type Evictions struct {
 }
 
 // AllowedEvictions translates the rule of redundancy into a budget. A budget only counts ready pods, so it is closed unless every
-// instance could go. Of the instances that can be spared one is left out of a closed budget, first one that a drain waits for.
+// instance could go. Of the instances that can be spared one is left out of a closed budget, first those that a drain may wait for.
 func AllowedEvictions(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Evictions {
 	return redundancyOf(newFacts(c, obs, now)).evictions()
 }
@@ -152,30 +152,60 @@ func (rd redundancy) evictions() Evictions {
 	}
 	var blocked bool
 	var first Member
+	var mayBeDrained []string
 	for _, m := range rd.obs.Members {
 		isSpare := hasLivePod(m) && rd.canSpare(m)
 		blocked = blocked || (counts(m) && !(isSpare && rd.facts.ready(m)))
 		if isSpare && (first.Name == "" || rd.urgency(m) > rd.urgency(first)) {
 			first = m
 		}
+		if isSpare && rd.mayHoldDrainUp(m) {
+			mayBeDrained = append(mayBeDrained, m.Name)
+		}
 	}
-	if !blocked {
+	switch {
+	case !blocked:
 		return Evictions{}
+	case len(mayBeDrained) > 0:
+		return Evictions{Blocked: true, Except: whoseTurn(mayBeDrained, rd.now)}
 	}
 	return Evictions{Blocked: true, Except: first.Name}
 }
 
-// urgency orders the instances that could be evicted. An instance that is not ready can be evicted despite a closed budget,
-// unless its storage is ephemeral.
+const (
+	// evictionTurn outlasts the pause between a drain's attempts, which is 5 s for kubectl and up to 10 s for autoscalers.
+	evictionTurn = 12 * time.Second
+	// betweenTurns lets the operator learn of an eviction at the end of one turn, before the next turn allows a second eviction.
+	betweenTurns = 3 * time.Second
+)
+
+// whoseTurn returns the instance that may be evicted now; empty between two turns. Nothing shows which of several cordoned nodes
+// is being drained, so their instances take turns. The turns follow the clock, and so continue under another leader.
+func whoseTurn(names []string, now time.Time) string {
+	const period = evictionTurn + betweenTurns
+	sinceEpoch := time.Duration(now.UnixNano())
+	if len(names) > 1 && sinceEpoch%period >= evictionTurn {
+		return ""
+	}
+	return names[int(sinceEpoch/period)%len(names)]
+}
+
+// urgency orders the instances that could be evicted, while the budget holds no drain up.
 func (rd redundancy) urgency(m Member) int {
 	return 2*oneIf(m.Pod.NodeCordoned) + oneIf(m.Name != rd.status.Primary && rd.facts.ready(m))
+}
+
+// mayHoldDrainUp reports whether a closed budget keeps an instance on a cordoned node. An instance that is not ready can be
+// evicted despite that budget, unless its storage is ephemeral.
+func (rd redundancy) mayHoldDrainUp(m Member) bool {
+	evictedAnyway := !m.Pod.Ready && m.Claim != ClaimEphemeral && !rd.facts.ready(m)
+	return hasLivePod(m) && m.Pod.NodeCordoned && !evictedAnyway
 }
 
 // heldOnCordonedNode returns the instances that a drain may be waiting for, and that cannot be spared.
 func (rd redundancy) heldOnCordonedNode() (held []Member) {
 	for _, m := range rd.obs.Members {
-		evictedAnyway := !m.Pod.Ready && m.Claim != ClaimEphemeral && !rd.facts.ready(m)
-		if hasLivePod(m) && m.Pod.NodeCordoned && !evictedAnyway && !rd.canSpare(m) {
+		if rd.mayHoldDrainUp(m) && !rd.canSpare(m) {
 			held = append(held, m)
 		}
 	}

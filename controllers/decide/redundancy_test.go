@@ -118,6 +118,25 @@ func TestAPodMayGoIfTheOthersCanHoldAllWrites(t *testing.T) {
 	}
 }
 
+// The budget let only the first of two cordoned replicas go, and the drain of the other one's node never ended.
+func TestInstancesOnCordonedNodesTakeTurns(t *testing.T) {
+	allowedFor, last := map[string]time.Duration{}, ""
+	for passed := time.Duration(0); passed < 30*time.Second; passed += time.Second {
+		name := whoseTurn([]string{"demo-2", "demo-3"}, testNow.Add(passed))
+		if name != last && name != "" && last != "" {
+			t.Errorf("the turn passes from %s to %s without a pause", last, name)
+		}
+		allowedFor[name] += time.Second
+		last = name
+		if only := whoseTurn([]string{"demo-2"}, testNow.Add(passed)); only != "demo-2" {
+			t.Errorf("after %v, the only instance on a cordoned node has to wait", passed)
+		}
+	}
+	if allowedFor["demo-2"] <= 10*time.Second || allowedFor["demo-3"] <= 10*time.Second {
+		t.Errorf("a drain that retries every 10 s may miss its turn: %v", allowedFor)
+	}
+}
+
 // With local volumes on three nodes, one node has two of five instances.
 func TestTwoOfFiveInstancesCanLeaveANode(t *testing.T) {
 	c, o := poolCluster(inModeQuorum, cordons(2))

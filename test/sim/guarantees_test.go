@@ -57,6 +57,7 @@ var plantedFaults = []plantedFault{
 	{"G9", "budget-counts-pods", "the budget leaves it to Kubernetes to count the ready pods", upgradedPool, 1},
 	{"G9", "lag-holds-drain", "writers are not slowed for the replica that a drain waits for", upgradedPool, 1},
 	{"G9", "cordon-ignored", "the primary stays on a cordoned node", spotNotice, 1},
+	{"G9", "no-turns", "only the first of two cordoned replicas may be evicted", drainBesideCordon, 3},
 	{"G9", "any-other-node", "the primary also moves from one cordoned node to another", upgradedPool, 1},
 	{"G9", "crowd-ignored", "the primary stays on a node with a majority", sharedNode, 1},
 	{"G9", "last-copy-untold", "a primary without a volume is not told so", deletedWithoutVolume, 1},
@@ -208,6 +209,7 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/redundancy.go": {
 		{`if !blocked`, `$ || planted("budget-counts-pods")`},
+		{`case len(mayBeDrained) > 0`, `$ && !planted("no-turns")`},
 	},
 	"controllers/decide/placement.go": {
 		{`if lacking == 0 ||`, `$ planted("lag-holds-drain") ||`},

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -82,6 +83,33 @@ func upgradedPool(seed uint64) *world {
 	return w
 }
 
+// drainBesideCordon drains the node of one lagging replica, while the other one's node stays cordoned.
+func drainBesideCordon(seed uint64) *world {
+	w := newPoolWorld(seed)
+	defer w.end()
+	w.api.scale(3)
+	w.mustSoon("scale", w.isWhole)
+	for round := 0; round < 2 && w.broken == ""; round++ {
+		primary, epoch := w.clients.primary, w.clients.epoch
+		replicas := slices.DeleteFunc(slices.Clone(w.wanted()), func(s *server) bool { return s == primary })
+		for _, s := range replicas {
+			w.slowDownLink(primary.name, s.name, time.Hour)
+		}
+		w.run(w.now + 12*time.Second)
+		drained, forgotten := replicas[round], replicas[1-round]
+		pod := drained.pods
+		forgotten.cordoned = true
+		w.evictWhenAllowed(drained)
+		if !w.comesWithin(time.Minute, func() bool { return drained.pods != pod }) {
+			w.fail("G9: the drain of %s does not end; the budget is %+v", drained.name, w.budget)
+		}
+		forgotten.cordoned = false
+		w.recoverFromLag()
+		w.mustMoveWithoutLoss(epoch, 0)
+	}
+	return w
+}
+
 // spotNotice dooms the nodes of the primary and of one replica, and nothing evicts their pods.
 func spotNotice(seed uint64) *world {
 	w := newPoolWorld(seed)
@@ -149,6 +177,7 @@ func deletedWithoutVolume(seed uint64) *world {
 
 func TestANodePoolsChangesCostNoWrite(t *testing.T) {
 	t.Run("upgrade", func(t *testing.T) { playSeeds(t, *drainSeeds, upgradedPool) })
+	t.Run("cordon", func(t *testing.T) { playSeeds(t, max(3, *drainSeeds/3), drainBesideCordon) })
 	for name, story := range map[string]func(uint64) *world{"spot": spotNotice, "shared": sharedNode, "ephemeral": deletedWithoutVolume} {
 		t.Run(name, func(t *testing.T) { playSeeds(t, max(1, *drainSeeds/3), story) })
 	}
