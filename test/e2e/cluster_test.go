@@ -82,7 +82,7 @@ func removeNamespace(t *testing.T, ns *corev1.Namespace) {
 		t.Errorf("delete namespace %s: %v", ns.Name, err)
 		return
 	}
-	eventually(t, settle, "the pods of "+ns.Name+" to be gone", func() (bool, string) {
+	eventuallyEvery(t, 10*poll, settle, "the pods of "+ns.Name+" to be gone", func() (bool, string) {
 		pods := &corev1.PodList{}
 		err := kube.List(ctx, pods, client.InNamespace(ns.Name))
 		for _, pod := range pods.Items {
@@ -98,7 +98,7 @@ func removeNamespace(t *testing.T, ns *corev1.Namespace) {
 	if err := client.IgnoreNotFound(kube.Patch(ctx, ns, touch)); err != nil {
 		t.Errorf("annotate namespace %s: %v", ns.Name, err)
 	}
-	eventually(t, settle, "namespace "+ns.Name+" to be gone", func() (bool, string) {
+	eventuallyEvery(t, 10*poll, settle, "namespace "+ns.Name+" to be gone", func() (bool, string) {
 		err := kube.Get(ctx, client.ObjectKeyFromObject(ns), ns)
 		return apierrors.IsNotFound(err), fmt.Sprintf("error %v, phase %s", err, ns.Status.Phase)
 	})
@@ -301,8 +301,14 @@ func tool(t *testing.T, args ...string) {
 // eventually polls until ok, and fails the test with the last observation.
 func eventually(t *testing.T, limit time.Duration, what string, look func() (ok bool, seen string)) {
 	t.Helper()
+	eventuallyEvery(t, poll, limit, what, look)
+}
+
+// eventuallyEvery is eventually with another pause. Frequent looks take the API server's time from the tests that run beside.
+func eventuallyEvery(t *testing.T, pause, limit time.Duration, what string, look func() (ok bool, seen string)) {
+	t.Helper()
 	var seen string
-	for deadline := time.Now().Add(limit); time.Now().Before(deadline); time.Sleep(poll) {
+	for deadline := time.Now().Add(limit); time.Now().Before(deadline); time.Sleep(pause) {
 		var ok bool
 		if ok, seen = look(); ok {
 			return
