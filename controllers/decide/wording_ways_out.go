@@ -60,10 +60,11 @@ func (wd wording) asyncCommand() string {
 	return fmt.Sprintf(`kubectl patch lsc %s -n %s --type merge -p '{"spec":%s}'`, wd.cluster.Name, wd.cluster.Namespace, durability)
 }
 
-// wayByRemount continues a message with the deletion of a pod whose file system has shut down.
+// wayByRemount continues a message with the deletion of a pod whose file system has shut down. The server can save nothing, and
+// would spend a grace period waiting for a successor that does not exist.
 func (wd wording) wayByRemount(m Member) string {
-	return fmt.Sprintf(". To mount the volume of %s again, and lose the writes that only its memory has: kubectl delete pod %[1]s -n %s",
-		m.Name, wd.cluster.Namespace)
+	return fmt.Sprintf(". To mount the volume of %s again, and lose the writes that only its memory has: "+
+		"kubectl delete pod %[1]s -n %s --now", m.Name, wd.cluster.Namespace)
 }
 
 // wayToDataWithoutDisk continues the message of an election, if a running instance cannot write to its volume, and has more than any

@@ -218,7 +218,7 @@ func (w *world) meetDuty(watch time.Duration) string {
 }
 
 var (
-	deleteCommand = regexp.MustCompile(`kubectl delete pod (\S+) -n \S+`)
+	deleteCommand = regexp.MustCompile(`kubectl delete pod (\S+) -n \S+ --now`)
 	asyncCommand  = regexp.MustCompile(`kubectl patch (lsc \S+ -n \S+ --type merge -p '\{"spec":|` +
 		`lss \S+ -n \S+ --type merge -p '\{"spec":\{"template":)\{"durability":\{"mode":"Async"`)
 )
@@ -264,7 +264,7 @@ func (w *world) runFirstCommand(message string) string {
 	}
 	if found := begins(deleteCommand); found != nil {
 		w.say("a person runs: %s", found[0])
-		w.server(found[1]).deletePod()
+		w.server(found[1]).deletePodNow()
 		return "delete-pod"
 	}
 	if begins(asyncCommand) != nil {

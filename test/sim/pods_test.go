@@ -224,6 +224,17 @@ func (s *server) deletePod() {
 	w.after(w.upTo(50*time.Millisecond), await)
 }
 
+// deletePodNow is kubectl delete --now. The kubelet gives no container less than two seconds.
+func (s *server) deletePodNow() {
+	s.deletePod()
+	pod := s.pods
+	s.world.after(2*time.Second, func() {
+		if s.hasPod && s.pods == pod && s.alive && !s.nodeDown {
+			s.crash(servertest.PodLoss)
+		}
+	})
+}
+
 // reportEnd is the kubelet, which tells a little later that the container has terminated.
 func (s *server) reportEnd() {
 	container, pod := s.boot, s.pods

@@ -45,7 +45,8 @@ func StatusOf(st *v1alpha1.LockstepClusterStatus) Status {
 	return s
 }
 
-var advice = regexp.MustCompile(`kubectl (annotate lsc \S+ -n \S+ --overwrite( lockstep\.dev/[a-z-]+=[\w-]+)+|delete pod \S+ -n [\w-]+)`)
+var advice = regexp.MustCompile(`kubectl (annotate lsc \S+ -n \S+ --overwrite( lockstep\.dev/[a-z-]+=[\w-]+)+|` +
+	`delete pod \S+ -n [\w-]+( --now)?)`)
 
 // Command returns the words of the first command in the message that keeps the spec; none if the message has no such command.
 func (s Status) Command() []string { return strings.Fields(advice.FindString(s.Message)) }
