@@ -96,7 +96,7 @@ func (e *episode) upgradePool(cordonAll bool) {
 // upgradeNode reports whether the episode's pods have left the node. After a failed drain an upgrade evicts no more, but the other
 // episodes of the round go on.
 func (e *episode) upgradeNode(node string, evicts bool) (drained bool) {
-	limit := longestDrain + e.delay
+	limit := longestDrain + e.delay + e.podDelay // the cluster is sound again only when the last evicted instance is back
 	if e.impaired {
 		limit = 2 * watchedOutage // the drain may rightly wait for the impaired instance
 	}
