@@ -243,6 +243,11 @@ func (w *world) checkSuccessor(s *server) {
 	if better := w.truth().BetterThan(s.truth()); better != "" {
 		w.fail("G17: %s is chosen, although %s is usable and has more", s.name, better)
 	}
+	for _, other := range w.truth().Instances {
+		if s.truth().Has == oracle.NoData && other.Process == oracle.Runs && other.Has != oracle.NoData {
+			w.fail("G17: the empty %s is chosen, although %s runs and has data", s.name, other.Name)
+		}
+	}
 	old, unbounded := w.clients.primary, !w.api.cluster.Spec.Durability.NeedsReplicas()
 	isReplaced := w.api.cluster.Status.Failover.Reason == v1alpha1.FailoverPrimaryBlocked && w.clients.accepted == 0
 	if lost := missing(old.writes, s.writes); unbounded && isReplaced && len(lost) > 0 {
