@@ -9,9 +9,10 @@ import (
 )
 
 // concludeWithin is how long an operator that was told to end goes on with changes of primary.
-// That is enough to wait out the lease of a frozen one, and with the manager's own end it is
-// less than the pod's grace period.
-const concludeWithin = 3 * time.Second
+// A drain evicts the operator just when its cordon has begun a switchover of each primary on that node. A new primary loses its
+// lease if the operator leaves before the replicas were told to follow, so the time allows for a slow API server. With the
+// manager's own end it is less than the pod's grace period.
+const concludeWithin = 10 * time.Second
 
 // Run runs the manager until the context has ended and the changes of primary that were under
 // way are complete, or until the manager fails. It returns when everything has ended.

@@ -27,7 +27,7 @@ spec:
         prometheus.io/path: /metrics
     spec:
       serviceAccountName: lockstep-operator
-      terminationGracePeriodSeconds: 10
+      terminationGracePeriodSeconds: 20
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532

@@ -39,7 +39,7 @@ spec:
         {{- toYaml (merge (dict) (default (dict) .Values.podAnnotations) $annotations) | nindent 8 }}
     spec:
       serviceAccountName: {{ include "lockstep.serviceAccountName" . | quote }}
-      terminationGracePeriodSeconds: 10
+      terminationGracePeriodSeconds: 20
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
       {{- range . }}
