@@ -160,24 +160,18 @@ func (r *Record) needlessLoss() *Violation {
 	return nil
 }
 
-// unreportedLoss holds the reports of all failovers against the lost writes (G5).
+// unreportedLoss holds the reports of all failovers against the lost writes (G5). A report that calls its loss unknown covers the
+// writes before it, and no later one.
 func (r *Record) unreportedLoss() *Violation {
 	lost := r.Lost()
-	if len(lost) == 0 {
-		return nil
-	}
-	reports := map[int64]Status{} // the last one of each epoch, since an old primary that returns corrects its report
-	for _, s := range r.Statuses {
-		if s.ReportsLoss && s.At > lost[0].Sent {
-			reports[s.Epoch] = s
-		}
-	}
 	var reported, actual int64
-	for _, s := range reports {
-		if s.MostBytesLost < 0 {
-			return nil // the report says that the loss is not known
+	for _, report := range r.lossReports() {
+		switch {
+		case report.MostBytesLost < 0:
+			lost, reported = slices.DeleteFunc(lost, func(q Request) bool { return q.Sent < report.At }), 0
+		case len(lost) > 0 && report.At > lost[0].Sent:
+			reported += report.MostBytesLost
 		}
-		reported += s.MostBytesLost
 	}
 	for _, q := range lost {
 		actual += int64(len(q.Key) + len("*5\r\n$3\r\nSET\r\n$1\r\n\r\n$0\r\n\r\n$4\r\nPXAT\r\n$13\r\n1700000000000\r\n"))
@@ -189,8 +183,26 @@ func (r *Record) unreportedLoss() *Violation {
 		len(lost), actual, reported)
 }
 
+// lossReports returns the failovers' reports that do not rule a loss out, each with the moment of its first appearance. The last
+// figure counts, since an old primary that returns corrects its report.
+func (r *Record) lossReports() (reports []Status) {
+	for _, s := range r.Statuses {
+		last := len(reports) - 1
+		switch {
+		case !s.ReportsLoss:
+		case last >= 0 && reports[last].Epoch == s.Epoch:
+			reports[last].MostBytesLost = s.MostBytesLost
+		default:
+			reports = append(reports, s)
+		}
+	}
+	return reports
+}
+
+// anomaly finds a history that is not serializable. Only a loss explains that, which a person has accepted and a report admits.
 func (r *Record) anomaly() *Violation {
-	if len(r.Anomalies) == 0 || len(r.Consents) > 0 {
+	hasAcceptedLoss := len(r.Consents) > 0 && len(r.lossReports()) > 0
+	if len(r.Anomalies) == 0 || hasAcceptedLoss {
 		return nil
 	}
 	return broken(NoMoreLoss, r.End, "the history is not strictly serializable: %s", r.Anomalies[0])

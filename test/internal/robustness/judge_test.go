@@ -63,6 +63,7 @@ func (r *Record) changed(change func(*Record)) *Record {
 func TestTheJudge(t *testing.T) {
 	killed := Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed}
 	killedAgain := Fault{From: struck + 8*s, Until: struck + 8*s, Impairs: []string{"a"}, Effect: Killed}
+	killedLater := Fault{From: 30 * s, Until: 30 * s, Impairs: []string{"b"}, Effect: Killed}
 	absent := Fault{From: struck, Until: 50 * s, Impairs: []string{"b", "c"}, Effect: NoNode}
 	gone := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Effect: NoNode}
 	frozen := Fault{From: struck, Until: 50 * s, Impairs: []string{"a"}, Effect: Silent, Silences: true}
@@ -81,6 +82,7 @@ func TestTheJudge(t *testing.T) {
 	announced := Fault{From: 30 * s, Until: 30 * s, Notice: 20 * s, Impairs: []string{"a", "c"}, Effect: PoweredOff}
 	refusedWriter := Request{Client: AtService, Sent: 12 * s, Ended: 12 * s, Outcome: Refused, Error: "READONLY You can't write"}
 	advises := func(r *Record) { r.Statuses[1].Message = "to go on: " + command }
+	readsStale := func(r *Record) { r.Anomalies = []string{"stale"} }
 	consents := func(at time.Duration) func(*Record) {
 		return func(r *Record) {
 			advises(r)
@@ -123,12 +125,18 @@ func TestTheJudge(t *testing.T) {
 		{"a loss within that bound", story("async", s, killed).losing(s).changed(func(r *Record) {
 			r.Statuses[2].MostBytesLost = 2000
 		}), ""},
+		{"a second loss after a report that has no bound", story("async", s, killed, killedLater).losing(s).changed(func(r *Record) {
+			r.Requests[slices.IndexFunc(r.Requests, func(q Request) bool { return q.Sent == killedLater.From })].Ran = 0
+		}), NoMoreLoss},
 		{"a loss with a deleted pod", story("ephemeral", s, deleted, lagging).losing(s), NoMoreLoss},
 		{"whose replicas are out of reach", story("ephemeral", 20*s, deleted, allCutOff).losing(s), ""},
 		{"a primary that stays after a notice", story("async", 0, announced), NoMoreLoss},
 		{"because the last replica lags too far", story("async", 0, announced, lagging), ""},
 		{"one that leaves in time", story("async", s/2, switchover, announced), ""},
-		{"a stale read", story("quorum", s, killed).changed(func(r *Record) { r.Anomalies = []string{"stale"} }), NoMoreLoss},
+		{"a stale read", story("quorum", s, killed).changed(readsStale), NoMoreLoss},
+		{"which an accepted loss explains", story("quorum", s, killed).changed(readsStale).changed(consents(struck + s/2)), ""},
+		{"but no consent without a loss", story("quorum", s, killed).changed(readsStale).changed(consents(struck + s/2)).
+			changed(func(r *Record) { r.Statuses[2].ReportsLoss = false }), NoMoreLoss},
 
 		{"a long outage beside two healthy replicas", story("async", 5*s, gone).changed(advises), WritesReturn},
 		{"which a slow API server explains", story("async", 5*s, gone, Fault{Delay: 2 * s}), ""},
