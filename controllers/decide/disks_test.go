@@ -148,6 +148,39 @@ func TestWhosePodIsReplacedForANewMount(t *testing.T) {
 	}
 }
 
+// allShutDown is a cluster in which the storage has failed, and demo-2 and demo-3 have pods that are a few seconds old.
+func allShutDown() (*v1alpha1.LockstepCluster, Observation) {
+	c, obs := wellCluster()
+	for _, m := range obs.Members {
+		shutDown(m)
+	}
+	obs.Members[0].View.Status.Refusal = &instance.Refusal{Reason: instance.RefusesDisk}
+	obs.Members[1].Pod.CreatedAt, obs.Members[2].Pod.CreatedAt = ago(remountRest/3), ago(remountRest/2)
+	return c, obs
+}
+
+func TestWritesWaitForNoYoungPodAndTheOldestIsMountedAgainFirst(t *testing.T) {
+	c, obs := allShutDown()
+	if got, want := Decide(c, obs, testNow).DeletePod, (PodDeletion{"demo-3", "uid-demo-3", DeleteShutDown}); got == nil || *got != want {
+		t.Errorf("deletes %+v, want %+v", got, want)
+	}
+}
+
+// The status advised deleting the primary's pod while the operator replaced a replica's. In mode Quorum that ended in a question.
+func TestTheAdviceForANewMountWaitsForAPodThatIsUnderWay(t *testing.T) {
+	const wait, command = "Wait for the new pod of demo-3 first", "kubectl delete pod demo-1"
+	for _, isUnderWay := range []bool{false, true} {
+		c, obs := allShutDown()
+		obs.Members[2].Pod.Deleting = isUnderWay
+		source := newDataSource(c, obs, testNow)
+		way := wording{source.input, source.facts, source}.wayByRemount(obs.Members[0])
+		beforeCommand, _, hasCommand := strings.Cut(way, command)
+		if !hasCommand || strings.Contains(beforeCommand, wait) != isUnderWay {
+			t.Errorf("a pod is under way: %v; the message says %q", isUnderWay, way)
+		}
+	}
+}
+
 func TestTheConditionNamesTheDisk(t *testing.T) {
 	for _, tt := range []struct {
 		change       func(Member)

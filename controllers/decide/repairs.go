@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -12,8 +13,9 @@ import (
 // the pod, and so does the shared memory that has the end of the AOF. A pod therefore stays while it has the only copy of a write.
 
 const (
-	// remountRest is the least age of a pod that is replaced for its volume. A device that fails again and again then
-	// costs one restart in that time, and the kubelet backs off further while the mount itself fails.
+	// remountRest is the least age of a pod that is replaced for its volume, unless writes wait for a server that runs in that pod.
+	// A device that fails again and again then costs one restart in that time, and the kubelet backs off further while the mount
+	// itself fails.
 	remountRest = 30 * time.Second
 	// backOffPatience is how long a server may stay down before its pod is replaced. The kubelet's first restart comes within
 	// that time, and its shortest back-off is 10 s.
@@ -92,14 +94,18 @@ func (fs facts) needsRemount(m Member) bool {
 
 // nextToRemount returns the pod to replace so that its volume is mounted again; nil when none is due.
 func (uk upkeep) nextToRemount() *PodDeletion {
-	// A cordoned node would not take the new pod, and the volume may fit no other node.
-	cordonedLast := func(a, b Member) int { return oneIf(a.Pod.NodeCordoned) - oneIf(b.Pod.NodeCordoned) }
-	for _, m := range slices.SortedStableFunc(slices.Values(uk.obs.Members), cordonedLast) {
+	// A cordoned node would not take the new pod, and the volume may fit no other node. Otherwise the oldest pod is first, so that
+	// a device which fails after each mount does not take all turns.
+	inTurn := func(a, b Member) int {
+		return cmp.Or(oneIf(a.Pod.NodeCordoned)-oneIf(b.Pod.NodeCordoned), a.Pod.CreatedAt.Compare(b.Pod.CreatedAt))
+	}
+	for _, m := range slices.SortedStableFunc(slices.Values(uk.obs.Members), inTurn) {
 		if !uk.facts.needsRemount(m) {
 			continue
 		}
 		replaceable := uk.hasToRun(m) && m.Claim.HasVolume() && !m.Pod.Deleting && !uk.successorFails(m)
-		if replaceable && uk.now.Sub(m.Pod.CreatedAt) >= remountRest && uk.mayRemount(m) {
+		isDue := uk.now.Sub(m.Pod.CreatedAt) >= remountRest || (m.heard() && uk.writesNeedARepair())
+		if replaceable && isDue && uk.mayRemount(m) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteShutDown}
 		}
 	}
@@ -145,11 +151,14 @@ func (uk upkeep) isLastToRemount() bool {
 }
 
 // podIsUnderWay reports whether an instance is getting a new pod, so that pods are replaced one at a time.
-func (uk upkeep) podIsUnderWay(m Member) bool {
-	if !uk.hasToRun(m) || uk.facts.stuck(m) || uk.facts.mustStop(m) || lingers(m) {
+func (uk upkeep) podIsUnderWay(m Member) bool { return uk.hasToRun(m) && uk.facts.awaitsNewPod(m) }
+
+// awaitsNewPod reports whether an instance is between two pods, and nothing is known to hold the next one up.
+func (fs facts) awaitsNewPod(m Member) bool {
+	if fs.stuck(m) || fs.mustStop(m) || lingers(m) {
 		return false
 	}
-	isNew := uk.now.Sub(m.Pod.CreatedAt) < remountRest && !uk.facts.isUp(m)
+	isNew := fs.now.Sub(m.Pod.CreatedAt) < remountRest && !fs.isUp(m)
 	return m.Pod.Deleting || m.Pod.State == PodMissing || isNew
 }
 

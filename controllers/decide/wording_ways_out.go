@@ -61,10 +61,17 @@ func (wd wording) asyncCommand() string {
 }
 
 // wayByRemount continues a message with the deletion of a pod whose file system has shut down. The server can save nothing, and
-// would spend a grace period waiting for a successor that does not exist.
+// would spend a grace period waiting for a successor that does not exist. A voter's new pod may end the outage at no loss, so the
+// wait for that pod comes first.
 func (wd wording) wayByRemount(m Member) string {
-	return fmt.Sprintf(". To mount the volume of %s again, and lose the writes that only its memory has: "+
+	way := fmt.Sprintf(". To mount the volume of %s again, and lose the writes that only its memory has: "+
 		"kubectl delete pod %[1]s -n %s --now", m.Name, wd.cluster.Namespace)
+	for _, other := range wd.obs.Members {
+		if other.Voter && wd.facts.awaitsNewPod(other) {
+			return fmt.Sprintf(". Wait for the new pod of %s first, because it may end the outage without a loss", other.Name) + way
+		}
+	}
+	return way
 }
 
 // wayToDataWithoutDisk continues the message of an election, if a running instance cannot write to its volume, and has more than any

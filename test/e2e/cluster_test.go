@@ -118,7 +118,7 @@ func (c *cluster) get() *v1alpha1.LockstepCluster {
 func (c *cluster) waitReady() *v1alpha1.LockstepCluster {
 	c.t.Helper()
 	var lc *v1alpha1.LockstepCluster
-	eventually(c.t, settle, c.name+" to be Ready", func() (bool, string) {
+	eventuallyEvery(c.t, 5*poll, settle, c.name+" to be Ready", func() (bool, string) {
 		lc = c.get()
 		ready := meta.FindStatusCondition(lc.Status.Conditions, v1alpha1.ConditionReady)
 		if ready == nil {

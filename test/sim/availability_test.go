@@ -314,8 +314,10 @@ func playSituation(s situation, o order, seed uint64) (*world, string) {
 	if after := w.meetDuty(time.Second); !strings.HasSuffix(after, ":served") {
 		outcome += ",then:" + after
 	}
-	w.mustSoon("recover", func() bool {
-		return w.isWhole() && !slices.ContainsFunc(w.servers, func(s *server) bool { return s.hasPod && s.disk.shutDown })
-	})
+	w.mustSoon("recover", w.isWholeAndMounted)
 	return w, outcome
+}
+
+func (w *world) isWholeAndMounted() bool {
+	return w.isWhole() && !slices.ContainsFunc(w.servers, func(s *server) bool { return s.hasPod && s.disk.shutDown })
 }

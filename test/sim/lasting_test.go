@@ -51,7 +51,7 @@ var (
 		{name: "node-off", begin: func(w *world, s *server) { w.powerOff(s) }},
 		{name: "pending", begin: func(w *world, s *server) { w.evictForGood(s) }},
 		{name: "disk-hangs", begin: func(_ *world, s *server) { s.lasting.diskHangs = true; s.prolongFaults() }},
-		{name: "shut-down", begin: func(_ *world, s *server) { s.disk.shutDown, s.aof.WriteErr = true, syscall.EROFS }},
+		{name: "shut-down", begin: func(_ *world, s *server) { s.shutDownFileSystem() }},
 		{name: "volume-lost", begin: func(w *world, s *server) { s.loseVolume(); s.lasting.forgot = w.now }},
 	}
 	statesOfAReplica = append(slices.Clone(statesOfAnyInstance),
@@ -156,6 +156,8 @@ func (w *world) endLastingFaults() {
 	}
 	w.run(w.healedAt)
 }
+
+func (s *server) shutDownFileSystem() { s.disk.shutDown, s.aof.WriteErr = true, syscall.EROFS }
 
 // truth describes the world to the oracle.
 func (w *world) truth() oracle.State {

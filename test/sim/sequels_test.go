@@ -77,6 +77,24 @@ func allKeepCrashing(seed uint64) *world {
 	return w
 }
 
+// storageFailsAgain shuts all file systems down, and again as soon as the cluster has recovered. The age of the pods holds no write up.
+func storageFailsAgain(seed uint64) *world {
+	w, _, _ := newHealthyWorld(sortedKeys(durabilities)[seed%3], seed)
+	defer w.end()
+	for round := 0; round < 3 && w.broken == ""; round++ {
+		for _, s := range w.servers {
+			s.shutDownFileSystem()
+		}
+		w.run(w.now + time.Second)
+		w.mustServe(2*podStart, "all file systems had shut down")
+		w.mustSoon("recover", w.isWholeAndMounted)
+		if lost := w.acknowledgedAndLost(); lost > 0 {
+			w.fail("G17: mounting the volumes again has lost %d writes", lost)
+		}
+	}
+	return w
+}
+
 // crashDuringPromotion kills the primary, and the replicas at some moment after its successor was committed. One write that exceeds
 // their memory does that, if it reaches them in turn. All AOFs are intact, so nobody is asked.
 func crashDuringPromotion(seed uint64) *world {
@@ -345,6 +363,7 @@ func TestOneFaultAfterAnother(t *testing.T) {
 		"the fresh replica restarts": freshReplicaRestarts, "the successor is lost": successorIsLost,
 		"the last voter loses its node": lastVoterLosesItsNode, "the primary returns empty": primaryReturnsEmpty,
 		"a crash during the promotion": crashDuringPromotion, "the successor is rolled back": successorIsRolledBack,
+		"the storage fails again": storageFailsAgain,
 	}
 	for _, name := range sortedKeys(stories) {
 		t.Run(name, func(t *testing.T) { playSeeds(t, *sequelSeeds, stories[name]) })

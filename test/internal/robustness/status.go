@@ -48,8 +48,14 @@ func StatusOf(st *v1alpha1.LockstepClusterStatus) Status {
 var advice = regexp.MustCompile(`kubectl (annotate lsc \S+ -n \S+ --overwrite( lockstep\.dev/[a-z-]+=[\w-]+)+|` +
 	`delete pod \S+ -n [\w-]+( --now)?)`)
 
-// Command returns the words of the first command in the message that keeps the spec; none if the message has no such command.
-func (s Status) Command() []string { return strings.Fields(advice.FindString(s.Message)) }
+// Command returns the words of the first command in the message that keeps the spec; none if the message has no such command,
+// or says to wait before running it.
+func (s Status) Command() []string {
+	if strings.Contains(s.Message, "Wait for the new pod") {
+		return nil
+	}
+	return strings.Fields(advice.FindString(s.Message))
+}
 
 // namesWayOut reports whether the message has a command, or names the disk whose repair loses least.
 func (s Status) namesWayOut() bool {
