@@ -74,6 +74,7 @@ func TestTheJudge(t *testing.T) {
 	cutOff := Fault{Until: 50 * s, Impairs: []string{"c"}, Effect: CutOff, Peer: "a"}
 	allCutOff := Fault{From: struck, Until: 50 * s, Impairs: []string{"b", "c"}, Effect: CutOff, Peer: "a"}
 	oneHung := Fault{Until: 50 * s, Impairs: []string{"c"}, Effect: DiskHangs}
+	justHung := Fault{From: struck - s, Until: 50 * s, Impairs: []string{"c"}, Effect: DiskHangs}
 	hung := Fault{Until: 50 * s, Impairs: []string{"b", "c"}, Effect: DiskHangs}
 	allShutDown := Fault{From: struck, Until: 59 * s, Impairs: []string{"a", "b", "c"}, Effect: ShutDown}
 	full := Fault{From: struck, Until: 50 * s, FillsMemory: true}
@@ -147,6 +148,7 @@ func TestTheJudge(t *testing.T) {
 		}), WritesReturn},
 		{"volumes that only need a new mount", story("async", 48*s, allShutDown).changed(advises), WritesReturn},
 		{"an eviction that stops the writes", story("quorum", 30*s, drained, oneHung).changed(advises), WritesReturn},
+		{"unless the disk has only just begun to hang", story("quorum", 30*s, drained, justHung).changed(advises), ""},
 		{"a slow switchover", story("async", 2*s, switchover), WritesReturn},
 		{"which slow Services do not excuse", story("async", 2*s, switchover, slowServices), WritesReturn},
 		{"as they do a slow failover", story("async", 11*s, killed, slowServices), ""},

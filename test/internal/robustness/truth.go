@@ -14,6 +14,8 @@ const (
 	podStart = 10 * time.Second
 	// absentWait is how long an election waits for an absent instance, before it promotes one that was restarted (G14).
 	absentWait = 10 * time.Second
+	// diskVerdict is how long a disk has to complete nothing before it counts as hung.
+	diskVerdict = 5 * time.Second
 	// gracePeriod is that of the instances' pods.
 	gracePeriod = 60 * time.Second
 	// slowCatchUp is how long a replica behind a slow link takes to catch up, for each second for which it has fallen behind.
@@ -71,11 +73,16 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 		drained := f.appliedTo(state, w, state.PodStart)
 		stopsWrites := oracle.Owes(state).Verdict == oracle.Serve && oracle.Owes(drained).Verdict != oracle.Serve
 		state.Moves = drained.Moves
-		if !stopsWrites || len(names) <= 2 {
+		if !stopsWrites || len(names) <= 2 || r.precedesVerdictOnDisk(f) {
 			state = drained
 		}
 	}
 	return state
+}
+
+// precedesVerdictOnDisk reports whether an instance was taken away so soon after a disk began to hang that nobody could know of it.
+func (r *Record) precedesVerdictOnDisk(removal Fault) bool {
+	return r.anyFault(removal.From, removal.From, func(f Fault) bool { return f.Effect == DiskHangs && removal.From-f.From < diskVerdict })
 }
 
 // appliedTo returns a state with the fault, if that was in force during a span or has only just ended.
