@@ -90,6 +90,11 @@ func newEpisode(t *testing.T, name string, planned robustness.Episode, r *round)
 	}
 	e.waitReady()
 	e.switchover(e.instanceOn(r.node))
+	// A request that outlasted the event would move the primary back.
+	eventually(t, settle, "the request for the switchover to be removed", func() (bool, string) {
+		target, isPending := e.get().Annotations[v1alpha1.AnnotationSwitchover]
+		return !isPending, target
+	})
 	lc := e.waitStatus("Healthy", func(st *v1alpha1.LockstepClusterStatus) bool {
 		return st.Phase == v1alpha1.PhaseHealthy && (st.PromisedReplicas() > 0) == e.Kind.NeedsReplicas()
 	})
