@@ -156,13 +156,18 @@ func (el election) betterTarget(a, b Member) bool {
 	return *a.View.Status.Offset > *b.View.Status.Offset
 }
 
-// diskProof is how long a primary without a disk waits for its only successor to sync. A disk that hangs has that verdict by then.
-const diskProof = 6 * time.Second
+const (
+	// diskProof is how long a primary without a disk waits for its only successor to sync. A disk that hangs has that verdict by then.
+	diskProof = 6 * time.Second
+	// errorsShow is how long a replica may take to report that its disk fails. It finds out at its next sync, within a second.
+	errorsShow = 2 * time.Second
+)
 
 // targetWithDisk is the best target if its disk is not known to fail; empty otherwise.
 //
 // The primary cannot take its role back, and feeds nobody once it has handed over. If the target's disk turned out to hang, the
 // last writes would be on no instance that can lead. So the target must have synced them, unless another replica has them too.
+// But an outage of the storage fails all disks together, so that replica counts only once it has had the time to report an error.
 func (el election) targetWithDisk() string {
 	m, ok := el.obs.Member(el.bestTarget())
 	if !ok || m.View.Status.DiskError != "" {
@@ -170,7 +175,8 @@ func (el election) targetWithDisk() string {
 	}
 	v, log := el.primary.View, m.View.Status.Log
 	hasSynced := log == nil || log.SyncedOffset >= *v.Status.LastWriteOffset()
-	hasFallback := slices.ContainsFunc(el.facts.soundReplicas(), func(other Member) bool {
+	mayFailToo := v.Status.DiskVerdict() == instance.DiskFailed && el.now.Sub(v.RefusesSince) < errorsShow
+	hasFallback := !mayFailToo && slices.ContainsFunc(el.facts.soundReplicas(), func(other Member) bool {
 		return other.Name != m.Name && el.facts.canTakeOver(other) && holdsWritesOf(other.View.Status, v.Status)
 	})
 	if !hasSynced && !hasFallback && el.now.Sub(v.RefusesSince) < diskProof {

@@ -99,6 +99,7 @@ var plantedFaults = []plantedFault{
 		inSituation("max-loss killed well crash-loop cut-off lags"), 2},
 	{"G17", "no-remount", "only a sound primary has volumes mounted again", inSituation("async shut-down shut-down shut-down"), 1},
 	{"G17", "young-pod-rests", "writes wait until a pod is old enough for a new mount", storageFailsAgain, 1},
+	{"G17", "errors-unawaited", "a primary hands over before the replicas can have found that their disks fail too", storageFailsAgain, 2},
 	{"G17", "new-pod-asks", "a new pod's AOF is no evidence under a bound", inSituation("max-loss backed-off backed-off backed-off"), 1},
 	{"G17", "early-crash-asks", "the AOF of a successor that has crashed before it led is no evidence", crashDuringPromotion, 2},
 	{"G17", "inherited-memory-goes", "a successor's pod goes with writes that are not in its file yet", crashDuringPromotion, 36},
@@ -208,6 +209,7 @@ var faultPlantings = map[string][][2]string{
 		{`|| !recreated`, `$ || planted("unasked-first-election")`},
 	},
 	"controllers/decide/handover.go": {
+		{`mayFailToo :=`, `$ !planted("errors-unawaited") &&`},
 		{`!el.addressMayBeCached() && !el.facts.disputed()`,
 			`!el.addressMayBeCached() && (!el.facts.disputed() || planted("update-in-dispute"))`},
 	},

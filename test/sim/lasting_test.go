@@ -159,6 +159,21 @@ func (w *world) endLastingFaults() {
 
 func (s *server) shutDownFileSystem() { s.disk.shutDown, s.aof.WriteErr = true, syscall.EROFS }
 
+// shutDownUnnoticed shuts down the file system of a server that writes nothing more before its next sync.
+func (s *server) shutDownUnnoticed() {
+	aof := s.aof
+	s.disk.shutDown, aof.SyncErr = true, syscall.EROFS
+	var awaitSync func()
+	awaitSync = func() {
+		if aof.SyncErr == nil {
+			aof.WriteErr = syscall.EROFS
+		} else if s.aof == aof {
+			s.world.after(time.Millisecond, awaitSync)
+		}
+	}
+	awaitSync()
+}
+
 // truth describes the world to the oracle.
 func (w *world) truth() oracle.State {
 	c, primary := w.api.cluster, w.clients.primary

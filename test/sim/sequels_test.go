@@ -78,12 +78,17 @@ func allKeepCrashing(seed uint64) *world {
 }
 
 // storageFailsAgain shuts all file systems down, and again as soon as the cluster has recovered. The age of the pods holds no write up.
+// With even seeds the replicas have already written all that they have got, and find out only at their next sync.
 func storageFailsAgain(seed uint64) *world {
 	w, _, _ := newHealthyWorld(sortedKeys(durabilities)[seed%3], seed)
 	defer w.end()
 	for round := 0; round < 3 && w.broken == ""; round++ {
 		for _, s := range w.servers {
-			s.shutDownFileSystem()
+			if seed%2 == 0 && s != w.clients.primary {
+				s.shutDownUnnoticed()
+			} else {
+				s.shutDownFileSystem()
+			}
 		}
 		w.run(w.now + time.Second)
 		w.mustServe(2*podStart, "all file systems had shut down")
