@@ -167,33 +167,10 @@ func (old OldPrimary) lastWrite(v View, b Ballot, filesSuffice bool) int64 {
 		return unlimited
 	}
 	isIntact := st.Intact || (filesSuffice && st.FilesIntact)
-	if !isIntact || v.rolledBack(b.Lineage) {
-		return unlimited
-	}
-	return old.lastWriteByAOF(v, b.Lineage)
-}
-
-// lastWriteByAOF is lastWrite for a restarted old primary whose AOF is intact. The AOF names the primary's own history only with
-// the first write. So an AOF without that history shows a crash during the promotion, unless the volume has been rolled back.
-func (old OldPrimary) lastWriteByAOF(v View, l Lineage) int64 {
-	st, inherited := v.Status, old.lastInheritedWrite(v, l)
-	standing := l.standingOf(st.InstanceID, st.History, *st.Offset)
-	mayBeRolledBack := l.ID != "" && *st.Offset < inherited // no replica follows a primary before its history is stored
-	switch {
-	case standing == StandingNewest, l.ID != "" && st.History.ReplicationID == l.ID:
+	if isIntact && !v.rolledBack(b.Lineage) && b.Lineage.ID != "" && st.History.ReplicationID == b.Lineage.ID {
 		return *st.LastWriteOffset()
-	case standing == StandingBefore && !mayBeRolledBack:
-		return inherited
 	}
 	return unlimited
-}
-
-// lastInheritedWrite is where the writes end that the old primary has taken over. Heartbeats may follow, which no AOF has to keep.
-func (old OldPrimary) lastInheritedWrite(v View, l Lineage) int64 {
-	if st := lastStatusOf(v, old.BootID); st != nil && st.Offset != nil && *st.Offset >= l.PreviousThrough {
-		return min(*st.LastWriteOffset(), l.PreviousThrough)
-	}
-	return l.PreviousThrough
 }
 
 // mayReturn reports whether an instance is no candidate yet, but may become one with its data.

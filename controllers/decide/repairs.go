@@ -56,7 +56,7 @@ func (uk upkeep) nextBackedOff() *PodDeletion {
 
 // sharedMemoryIsSpare reports whether the acknowledged writes in the pod of a server that has exited are elsewhere too.
 func (uk upkeep) sharedMemoryIsSpare(exited Member) bool {
-	if uk.facts.primaryActs() || uk.oldPrimaryFileHasAll() {
+	if uk.facts.primaryActs() || uk.facts.keepsQuorum() { // in mode Quorum, the primary's replies wait for the AOF's file
 		return true
 	}
 	old := uk.facts.oldPrimary().Name
@@ -71,16 +71,6 @@ func (uk upkeep) sharedMemoryIsSpare(exited Member) bool {
 		// The primary hands each write to its replicas before it replies, so a replica that keeps up has them all.
 		return hasItsWrites && !restarted(m)
 	})
-}
-
-// oldPrimaryFileHasAll reports whether all acknowledged writes are in the old primary's AOF file. In mode Quorum its own replies
-// wait for that file. But the writes that it has taken over may be only in shared memory, until it reports them as synced.
-func (uk upkeep) oldPrimaryFileHasAll() bool {
-	old := uk.facts.oldPrimary()
-	m, _ := uk.obs.Member(old.Name)
-	st := lastStatusOf(m.View, old.BootID)
-	mayLackInherited := st != nil && st.Log != nil && st.Log.SyncedOffset < old.lastInheritedWrite(m.View, uk.lineage)
-	return uk.facts.keepsQuorum() && !mayLackInherited
 }
 
 // needsRemount reports whether an instance's file system has shut down, by the word of its server or by its exit status.

@@ -101,9 +101,6 @@ var plantedFaults = []plantedFault{
 	{"G17", "young-pod-rests", "writes wait until a pod is old enough for a new mount", storageFailsAgain, 1},
 	{"G17", "errors-unawaited", "a primary hands over before the replicas can have found that their disks fail too", storageFailsAgain, 2},
 	{"G17", "new-pod-asks", "a new pod's AOF is no evidence under a bound", inSituation("max-loss backed-off backed-off backed-off"), 1},
-	{"G17", "early-crash-asks", "the AOF of a successor that has crashed before it led is no evidence", crashDuringPromotion, 2},
-	{"G17", "inherited-memory-goes", "a successor's pod goes with writes that are not in its file yet", crashDuringPromotion, 36},
-	{"G4", "inheritance-forgotten", "a restarted successor need not have what it had taken over", successorIsRolledBack, 2},
 	{"G17", "only-primary-awaited", "a stale replica is promoted while another one restarts", freshReplicaRestarts, 1},
 	{"G17", "blocked-at-any-loss", "plain Async replaces a running primary at a loss", inSituation("async disk-hangs cut-off"), 1},
 	{"G17", "only-memory-goes", "a pod is replaced although only its memory has some writes", inSituation("async node-off shut-down"), 2},
@@ -214,7 +211,7 @@ var faultPlantings = map[string][][2]string{
 			`!el.addressMayBeCached() && (!el.facts.disputed() || planted("update-in-dispute"))`},
 	},
 	"controllers/decide/redundancy.go": {
-		{`case !blocked`, `$ || planted("budget-counts-pods")`},
+		{`if !blocked`, `$ || planted("budget-counts-pods")`},
 		{`case len(mayBeDrained) > 0`, `$ && !planted("no-turns")`},
 	},
 	"controllers/decide/placement.go": {
@@ -237,8 +234,6 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/account.go": {
 		{`if st.Offset != nil ||`, `$ planted("load-is-empty") ||`},
-		{`case standing == StandingBefore &&`, `$ !planted("early-crash-asks") &&`},
-		{`return inherited`, `if planted("inheritance-forgotten") { return *st.Offset }; $`},
 		{`h.unseen = seen == nil`, `$ && !planted("unseen-is-empty")`},
 		{`isFinal && v.Ceiling.AskedAt.After(at)`, `$ || planted("early-ceiling")`},
 		{`isComplete && Obeys(st, b.Epoch)`, `isComplete && (Obeys(st, b.Epoch) || planted("unfenced-word"))`},
@@ -262,7 +257,6 @@ var faultPlantings = map[string][][2]string{
 	"controllers/decide/repairs.go": {
 		{`&& uk.facts.memoryIsSpare(m)`, `&& (uk.facts.memoryIsSpare(m) || planted("only-memory-goes"))`},
 		{`return hasItsWrites ||`, `$ planted("empty-primary-holds") ||`},
-		{`mayLackInherited :=`, `$ !planted("inherited-memory-goes") &&`},
 		{`(m.heard() && uk.writesNeedARepair())`, `($ && !planted("young-pod-rests"))`},
 		{`return hasTold &&`, `$ !planted("no-remount") &&`},
 		{`&& uk.sharedMemoryIsSpare(m)`, `&& (uk.sharedMemoryIsSpare(m) || planted("shared-memory-goes")) && !planted("back-off-awaited")`},

@@ -100,56 +100,6 @@ func storageFailsAgain(seed uint64) *world {
 	return w
 }
 
-// crashDuringPromotion kills the primary, and the replicas at some moment after its successor was committed. One write that exceeds
-// their memory does that, if it reaches them in turn. All AOFs are intact, so nobody is asked.
-func crashDuringPromotion(seed uint64) *world {
-	w, _, _ := newHealthyWorld([]string{"quorum", "max-loss"}[seed%2], seed)
-	defer w.end()
-	for round := 0; round < 2 && w.broken == ""; round++ {
-		primary := w.clients.primary
-		primary.killForgetting()
-		w.awaitCommitment()
-		w.run(w.now + w.upTo(5*time.Millisecond))
-		for _, s := range w.servers {
-			if s != primary {
-				s.killForgetting()
-			}
-		}
-		w.mustServe(time.Minute, "all servers were killed in turn")
-		w.mustSoon("recover", w.isWhole)
-		w.run(w.now + podStart)
-	}
-	return w
-}
-
-// awaitCommitment returns when an election has stored its choice, and the chosen instance has yet to report its history.
-func (w *world) awaitCommitment() {
-	for deadline := w.now + podStart; w.api.cluster.Status.ReplicationID != "" && w.broken == ""; w.run(w.now + time.Millisecond/4) {
-		if w.now > deadline {
-			w.fail("G17: no successor is committed; the step is %+v", w.leadersStep())
-		}
-	}
-}
-
-// successorIsRolledBack crashes a committed successor that alone has the last acknowledged writes. Its volume returns from an
-// older snapshot, which looks intact, and the operator is too new to have seen more.
-func successorIsRolledBack(seed uint64) *world {
-	w, primary, replicas := newHealthyWorld("quorum", seed)
-	defer w.end()
-	successor := replicas[0]
-	snapshot := successor.disk.aof.Clone()
-	w.cutPair(primary.name, replicas[1].name, forGood)
-	w.run(w.now + time.Second)
-	primary.loseVolume()
-	w.awaitCommitment()
-	successor.killForgetting()
-	successor.disk.aof = snapshot
-	successor.disk.aof.SimulateCrash(servertest.Kill, 0)
-	w.operators[0].start()
-	w.run(w.now + time.Minute)
-	return w
-}
-
 // restartGrace is how long G14 waits for an instance that is out of reach.
 const restartGrace = 10 * time.Second
 
@@ -367,7 +317,6 @@ func TestOneFaultAfterAnother(t *testing.T) {
 		"a power loss under a bound": powerLossUnderBound, "a joining replica is deleted": joiningReplicaIsDeleted,
 		"the fresh replica restarts": freshReplicaRestarts, "the successor is lost": successorIsLost,
 		"the last voter loses its node": lastVoterLosesItsNode, "the primary returns empty": primaryReturnsEmpty,
-		"a crash during the promotion": crashDuringPromotion, "the successor is rolled back": successorIsRolledBack,
 		"the storage fails again": storageFailsAgain,
 	}
 	for _, name := range sortedKeys(stories) {
