@@ -211,7 +211,7 @@ var faultPlantings = map[string][][2]string{
 			`!el.addressMayBeCached() && (!el.facts.disputed() || planted("update-in-dispute"))`},
 	},
 	"controllers/decide/redundancy.go": {
-		{`if !blocked`, `$ || planted("budget-counts-pods")`},
+		{`case !blocked`, `$ || planted("budget-counts-pods")`},
 		{`case len(mayBeDrained) > 0`, `$ && !planted("no-turns")`},
 	},
 	"controllers/decide/placement.go": {
