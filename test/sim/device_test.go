@@ -42,7 +42,7 @@ func (w *world) crawlDisk(s *server, d time.Duration) { s.disk.crawlUntil = w.no
 
 func (w *world) shutDownDisk(s *server, _ time.Duration) {
 	if s.aof != nil {
-		s.disk.shutDown, s.aof.WriteErr = true, syscall.EROFS
+		s.shutDownFileSystem()
 		w.remountUnlessLed(s)
 	}
 }
