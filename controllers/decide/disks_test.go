@@ -166,6 +166,20 @@ func TestWritesWaitForNoYoungPodAndTheOldestIsMountedAgainFirst(t *testing.T) {
 	}
 }
 
+// A replica that had synced less was mounted again first. The election then waited for the other one, and named a loss to accept.
+func TestTheDiskWithTheMostWritesIsMountedAgainFirst(t *testing.T) {
+	for _, best := range []string{"demo-2", "demo-3"} {
+		c, obs := allShutDown()
+		for i, m := range obs.Members[1:] {
+			obs.Members[1+i].Pod.CreatedAt = ago(time.Duration(1+i) * time.Hour)
+			m.View.Status.Log = &instance.Log{SyncedOffset: 100 + int64(oneIf(m.Name == best))}
+		}
+		if got := Decide(c, obs, testNow).DeletePod; got == nil || got.Name != best {
+			t.Errorf("deletes %+v, want %s", got, best)
+		}
+	}
+}
+
 // The status advised deleting the primary's pod while the operator replaced a replica's. In mode Quorum that ended in a question.
 func TestTheAdviceForANewMountWaitsForAPodThatIsUnderWay(t *testing.T) {
 	const wait, command = "Wait for the new pod of demo-3 first", "kubectl delete pod demo-1"

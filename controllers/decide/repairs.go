@@ -82,19 +82,37 @@ func (fs facts) needsRemount(m Member) bool {
 	return m.Pod.VolumeShutDown
 }
 
+// remountOrder says whose volume is mounted again first. A cordoned node would not take the new pod, and the volume may fit no other
+// node. Young pods come after the others, so that a device which fails after each mount does not take all turns. Otherwise the disk
+// with the most writes is first, because the election would wait for that one.
+func (uk upkeep) remountOrder(a, b Member) int {
+	synced := func(m Member) int64 {
+		if st := m.View.Status; st != nil && st.Log != nil {
+			return st.Log.SyncedOffset
+		}
+		return 0
+	}
+	return cmp.Or(
+		oneIf(a.Pod.NodeCordoned)-oneIf(b.Pod.NodeCordoned),
+		cmp.Compare(uk.restLeft(a), uk.restLeft(b)),
+		cmp.Compare(synced(b), synced(a)),
+		a.Pod.CreatedAt.Compare(b.Pod.CreatedAt),
+	)
+}
+
+// restLeft is how much younger a pod is than remountRest.
+func (uk upkeep) restLeft(m Member) time.Duration {
+	return max(0, remountRest-uk.now.Sub(m.Pod.CreatedAt))
+}
+
 // nextToRemount returns the pod to replace so that its volume is mounted again; nil when none is due.
 func (uk upkeep) nextToRemount() *PodDeletion {
-	// A cordoned node would not take the new pod, and the volume may fit no other node. Otherwise the oldest pod is first, so that
-	// a device which fails after each mount does not take all turns.
-	inTurn := func(a, b Member) int {
-		return cmp.Or(oneIf(a.Pod.NodeCordoned)-oneIf(b.Pod.NodeCordoned), a.Pod.CreatedAt.Compare(b.Pod.CreatedAt))
-	}
-	for _, m := range slices.SortedStableFunc(slices.Values(uk.obs.Members), inTurn) {
+	for _, m := range slices.SortedStableFunc(slices.Values(uk.obs.Members), uk.remountOrder) {
 		if !uk.facts.needsRemount(m) {
 			continue
 		}
 		replaceable := uk.hasToRun(m) && m.Claim.HasVolume() && !m.Pod.Deleting && !uk.successorFails(m)
-		isDue := uk.now.Sub(m.Pod.CreatedAt) >= remountRest || (m.heard() && uk.writesNeedARepair())
+		isDue := uk.restLeft(m) == 0 || (m.heard() && uk.writesNeedARepair())
 		if replaceable && isDue && uk.mayRemount(m) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteShutDown}
 		}
