@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -112,15 +113,18 @@ func historyScenarios() []func(uint64) *world {
 		scenario(mutation{appendOnly: true}), scenario(mutation{quorum: true}), scenario(mutation{appendOnly: true, leases: true}),
 		scenario(mutation{quorum: true, losesPower: true}), scenario(mutation{disasters: true}), scenario(mutation{disasters: true, quorum: true}),
 		scenario(mutation{leaders: true}), inVolumes, inStarvation,
-		func(seed uint64) *world {
-			return []func(uint64) *world{foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation}[seed/11%6](seed)
-		},
-		func(seed uint64) *world {
-			return []func(uint64) *world{
-				scenario(mutation{bounded: true}), boundedLag, staleReplicas, moveWhileReplicasLag, awayForGood, earlierHistory,
-				amongDiskFaults, hangingReplica, failingPrimary,
-			}[seed/11%9](seed)
-		},
+		oneOf(foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation),
+		oneOf(scenario(mutation{bounded: true}), boundedLag, staleReplicas, moveWhileReplicasLag, awayForGood, earlierHistory,
+			amongDiskFaults, hangingReplica, failingPrimary),
+	}
+}
+
+// oneOf draws a scenario for each seed. Scenarios choose their durability by a remainder of the seed, so if they took turns, each
+// would always get the same durability.
+func oneOf(scenarios ...func(uint64) *world) func(uint64) *world {
+	return func(seed uint64) *world {
+		dice := rand.New(rand.NewPCG(seed, uint64(len(scenarios))))
+		return scenarios[dice.IntN(len(scenarios))](seed)
 	}
 }
 
