@@ -69,19 +69,22 @@ cgroup_make() {
 			;;
 		esac
 	done < <(cgroup_folders "$1")
-	cgroup_weigh
+	# By default all nodes together would get as much of a busy machine as one process, such as
+	# a compiler that runs beside them: too little for anybody in the cluster to answer in time.
+	cgroup_weigh "" 10
+	# A real control plane has machines of its own, and is not slowed down by pods that start.
+	[[ $1 != "$CONTROL_PLANE" ]] || cgroup_weigh "$1" 8
 }
 
-# cgroup_weigh gives the cluster as much of a busy machine as ten processes. By default all
-# nodes together would get as much as one, such as a compiler that runs beside them: too
-# little for anybody in the cluster to answer in time.
+# cgroup_weigh NODE TIMES gives a node, or without a name the whole cluster, so many times the
+# default share of busy processors.
 cgroup_weigh() {
 	local file
-	for file in /sys/fs/cgroup/*/"$CGROUP"/cpu.shares; do
-		[[ ! -e $file ]] || echo 10240 >"$file"
+	for file in /sys/fs/cgroup/*/"$CGROUP/$1"/cpu.shares; do
+		[[ ! -e $file ]] || echo $((1024 * $2)) >"$file"
 	done
-	file=/sys/fs/cgroup/$CGROUP/cpu.weight # version 2
-	[[ ! -e $file ]] || echo 1000 >"$file"
+	file=/sys/fs/cgroup/$CGROUP/$1/cpu.weight # version 2
+	[[ ! -e $file ]] || echo $((100 * $2)) >"$file"
 }
 
 cgroup_copy_cpuset() {
