@@ -13,11 +13,13 @@ const (
 	staleAfter     = 10 * time.Second       // G14
 	absentWait     = 10 * time.Second       // G14: for an instance that is out of reach
 	restartWait    = 45 * time.Second       // G14: for an instance that Kubernetes restarts
-	diskHangs      = 5 * time.Second        // until a disk counts as hung
 	quorumLeases   = 4                      // a primary refuses writes after so many leases without its replicas
 	refusalWait    = 3 * time.Second        // G17: a primary that refuses writes is replaced after this time
 	noticeTime     = time.Second            // until the operator has seen what the primary had when an instance exited
 )
+
+// HungAfter is how long a disk has to complete nothing before it counts as hung.
+const HungAfter = 5 * time.Second
 
 // Owes returns what a cluster owes if its faults last.
 func Owes(s State) Duty {
@@ -68,7 +70,7 @@ func (s State) obstacle(counts func(Instance) bool) (first Obstacle, within time
 		case s.Moves && s.MinSync > 0 && len(usable) == s.MinSync+1:
 			return "", within + s.PodStart // an update restarts an instance that writes need
 		case s.Moves && slices.ContainsFunc(s.Instances, func(i Instance) bool { return i.Disk == Hangs }):
-			return "", within + diskHangs // the target's disk may not count as hung yet
+			return "", within + HungAfter // the target's disk may not count as hung yet
 		case s.Moves && !slices.ContainsFunc(s.Instances, func(i Instance) bool { return !i.ready() || len(i.CutFrom) > 0 }):
 			return "", plannedPause
 		}
@@ -158,7 +160,7 @@ func (s State) owesAnother(successor Instance) bool {
 func (s State) waits(successor Instance) (total time.Duration) {
 	old := s.Instances[0]
 	if slices.ContainsFunc(s.Instances, func(i Instance) bool { return i.Disk != Works }) {
-		total += diskHangs
+		total += HungAfter
 	}
 	isBlocked := s.MinSync > 0 && len(old.CutFrom) > 0
 	if isBlocked {

@@ -14,8 +14,6 @@ const (
 	podStart = 10 * time.Second
 	// absentWait is how long an election waits for an absent instance, before it promotes one that was restarted (G14).
 	absentWait = 10 * time.Second
-	// diskVerdict is how long a disk has to complete nothing before it counts as hung.
-	diskVerdict = 5 * time.Second
 	// gracePeriod is that of the instances' pods.
 	gracePeriod = 60 * time.Second
 	// slowCatchUp is how long a replica behind a slow link takes to catch up, for each second for which it has fallen behind.
@@ -82,7 +80,9 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 
 // precedesVerdictOnDisk reports whether an instance was taken away so soon after a disk began to hang that nobody could know of it.
 func (r *Record) precedesVerdictOnDisk(removal Fault) bool {
-	return r.anyFault(removal.From, removal.From, func(f Fault) bool { return f.Effect == DiskHangs && removal.From-f.From < diskVerdict })
+	return r.anyFault(removal.From, removal.From, func(f Fault) bool {
+		return f.Effect == DiskHangs && removal.From-f.From < oracle.HungAfter
+	})
 }
 
 // appliedTo returns a state with the fault, if that was in force during a span or has only just ended.
