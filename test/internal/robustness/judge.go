@@ -151,13 +151,31 @@ func (r *Record) needlessLoss() *Violation {
 				replicated = min(replicated, f.From)
 			}
 		}
-		successor := oracle.Instance{Has: loss.from + r.Load.LongestStall}
-		if better := r.truth(failover, replicated).BetterThan(successor); better != "" {
+		state := r.truth(failover, replicated)
+		// G14's wait can outlast that span. An instance whose node has lost power meanwhile cannot be chosen any more.
+		chosenAt := r.firstWriteAfter(loss.until)
+		for n, i := range state.Instances {
+			if r.anyFault(chosenAt, chosenAt, func(f Fault) bool { return f.Effect == PoweredOff && f.strikes(i.Name) }) {
+				state.Instances[n].Process = oracle.Silent
+			}
+		}
+		if better := state.BetterThan(oracle.Instance{Has: loss.from + r.Load.LongestStall}); better != "" {
 			return broken(NoMoreLoss, loss.from, "writes of %s are lost, although %s was usable and had more",
 				seconds(loss.until-loss.from), better)
 		}
 	}
 	return nil
+}
+
+// firstWriteAfter returns when the next write ran that the final data has.
+func (r *Record) firstWriteAfter(t time.Duration) time.Duration {
+	first := r.End
+	for _, q := range r.Requests {
+		if q.Ran > t {
+			first = min(first, q.Ran)
+		}
+	}
+	return first
 }
 
 // unreportedLoss holds the reports of all failovers against the lost writes (G5). A report that calls its loss unknown covers the
