@@ -116,7 +116,10 @@ func (e *episode) leaveReplicaPending() {
 	time.Sleep(time.Second) // for the API server to take the webhook in
 	gone := e.replaced(replica)
 	e.destroyPod(replica)
-	eventually(e.t, settle, "the pod of "+replica+" to be gone", func() (bool, string) { return gone(), "" })
+	eventually(e.t, settle, "the next pod of "+replica, func() (bool, string) {
+		next := client.ObjectKey{Namespace: e.namespace, Name: replica}
+		return gone() && kube.Get(e.t.Context(), next, &corev1.Pod{}) == nil, ""
+	})
 }
 
 // attachmentName is that of a volume which slowAttach adds to each new pod. The kubelet keeps the pod Pending on its node until

@@ -204,13 +204,14 @@ func waitNodesSettled(t *testing.T) {
 	t.Helper()
 	began := time.Now()
 	defer func() { t.Logf("the nodes have settled after %.0f s", time.Since(began).Seconds()) }()
-	const heartbeat = 2500 * time.Millisecond // the kubelets of hack/cluster renew their leases every 2 s
 	eventually(t, settle, "all nodes to be ready and without taints", func() (bool, string) {
 		nodes := &corev1.NodeList{}
 		succeed(t, kube.List(t.Context(), nodes))
 		for _, node := range nodes.Items {
 			lease := &coordinationv1.Lease{}
 			succeed(t, kube.Get(t.Context(), client.ObjectKey{Namespace: corev1.NamespaceNodeLease, Name: node.Name}, lease))
+			// A kubelet renews its lease after a quarter of the lease's duration.
+			heartbeat := time.Duration(*lease.Spec.LeaseDurationSeconds)*time.Second/4 + time.Second/2
 			if heardAgo := time.Since(lease.Spec.RenewTime.Time); len(node.Spec.Taints) > 0 || heardAgo > heartbeat {
 				return false, fmt.Sprintf("%s was heard %v ago, and has the taints %v", node.Name, heardAgo, node.Spec.Taints)
 			}
