@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -100,7 +101,21 @@ func newEpisode(t *testing.T, name string, planned robustness.Episode, r *round)
 	})
 	e.primary, e.replicas = lc.Status.Primary, e.cluster.replicas(lc)
 	e.dice.Shuffle(len(e.replicas), func(i, j int) { e.replicas[i], e.replicas[j] = e.replicas[j], e.replicas[i] })
+	e.awaitServices()
 	return e
+}
+
+// awaitServices returns when kube-proxy has applied the new cluster's Services, which by default takes it up to a second.
+func (e *episode) awaitServices() {
+	for _, address := range []string{e.service("rw"), e.service("ro")} {
+		eventually(e.t, settle, "a connection to "+address, func() (bool, string) {
+			conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(e.t.Context(), "tcp", address)
+			if err != nil {
+				return false, err.Error()
+			}
+			return conn.Close() == nil, ""
+		})
+	}
 }
 
 func (e *episode) autoscales() bool { return slices.Contains(e.Conditions(), "growing") }
