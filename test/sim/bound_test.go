@@ -185,11 +185,14 @@ func (w *world) loseServer(s *server, away time.Duration, keepsVolume bool) {
 	}
 	s.crash([]servertest.Crash{servertest.Kill, servertest.PodLoss}[w.rng.IntN(2)])
 	w.after(away, func() {
+		if s.alive {
+			return // peace has come first
+		}
 		if !keepsVolume {
 			w.say("the data files of %s are lost", s.name)
 			s.disk.snapshot, s.disk.aof = nil, servertest.ModelDisk{}
 		}
-		if !s.alive && s.hasPod {
+		if s.hasPod {
 			s.start()
 		}
 	})

@@ -163,15 +163,26 @@ func newWorldOfDisks(seed uint64) *world {
 	return w
 }
 
-// mustLeadWithin fails unless another instance than hung leads in time, in a later epoch than the present one.
-func (w *world) mustLeadWithin(d time.Duration, hung *server) {
-	epoch := w.clients.epoch
+// mustLeadWithin fails unless another instance than hung leads in time, in a later epoch than the present one. If the operator has
+// no proof of a killed primary's end, the time grows by withoutProof.
+func (w *world) mustLeadWithin(d, withoutProof time.Duration, hung *server) {
+	epoch, old, began := w.clients.epoch, w.clients.primary, w.now
 	serves := func(s *server) bool { return s != hung && s.canWrite() && s.machine.RoleEpoch() > epoch }
-	for deadline := w.now + d; !slices.ContainsFunc(w.servers, serves) && w.broken == ""; w.run(w.now + 50*time.Millisecond) {
-		if w.now > deadline {
+	for ; !slices.ContainsFunc(w.servers, serves) && w.broken == ""; w.run(w.now + 50*time.Millisecond) {
+		if w.now > began+d && w.missedEndOf(old) {
+			d, withoutProof = d+withoutProof, 0
+		}
+		if w.now > began+d {
 			w.fail("a hanging disk: no other instance leads after %v, and the step is %+v", d, w.leadersStep())
 		}
 	}
+}
+
+// missedEndOf reports whether the network has held the close of a killed server up until the leader had given the connection up.
+// That server then counts as silent (G3), and its lease ends only when all replicas have stored the next epoch.
+func (w *world) missedEndOf(s *server) bool {
+	leader := w.leader()
+	return !s.alive && !s.saidGoodBye && leader != nil && !leader.contacts[s.name].View.Severed
 }
 
 func (w *world) recoverFromDisks() {
@@ -195,16 +206,16 @@ func hangingReplica(seed uint64) *world {
 		w.hangDisk(hung, lasts/2)
 		hungFor, bound := w.upTo(w.upTo(8*time.Second)), 5*time.Second
 		w.run(w.now + hungFor)
+		const absence, countsAsHung = 10 * time.Second, 5 * time.Second
 		if w.chance(30) {
 			primary.deletePod()
 		} else {
-			const absence, countsAsHung = 10 * time.Second, 5 * time.Second
 			w.loseServer(primary, absence, true)
 			if w.mutation.bounded && len(replicas) == 2 && hungFor >= countsAsHung {
 				bound += absence // G15: the other replica could accept no write, so the old primary is awaited
 			}
 		}
-		w.mustLeadWithin(bound, hung)
+		w.mustLeadWithin(bound, absence, hung)
 		w.run(w.now + lasts)
 		w.recoverFromDisks()
 	}
@@ -228,7 +239,7 @@ func failingPrimary(seed uint64) *world {
 		default:
 			w.hangDisk(primary, lasts/2)
 		}
-		w.mustLeadWithin(12*time.Second, primary)
+		w.mustLeadWithin(12*time.Second, 0, primary)
 		w.run(w.now + 15*time.Second)
 		for _, c := range primary.connected {
 			if primary.alive && c != nil && len(c.replies) > 0 && w.now-c.replies[0].made > 10*time.Second {

@@ -140,7 +140,9 @@ func awayForGood(seed uint64) *world {
 		w.run(w.now + w.upTo(20*time.Second))
 	case 1:
 		w.smooth = true
+		old := w.clients.primary
 		w.leadsAgainAlone(1 + w.rng.IntN(2))
+		w.runUntil(func() bool { return old.alive }) // a replica may have taken over sooner
 	case 2:
 		w.api.change(func(c *v1alpha1.LockstepCluster) { c.Spec.Failover.Automatic = new(false) })
 	}
