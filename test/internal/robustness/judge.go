@@ -152,11 +152,12 @@ func (r *Record) needlessLoss() *Violation {
 			}
 		}
 		state := r.truth(failover, replicated)
-		// G14's wait can outlast that span. An instance whose node has lost power meanwhile cannot be chosen any more.
+		// A wait or a further failover can outlast that span. An instance that has lost its node meanwhile cannot be chosen any more.
 		chosenAt := r.firstWriteAfter(loss.until)
 		for n, i := range state.Instances {
-			if r.anyFault(chosenAt, chosenAt, func(f Fault) bool { return f.Effect == PoweredOff && f.strikes(i.Name) }) {
-				state.Instances[n].Process = oracle.Silent
+			hasNoNode := func(f Fault) bool { return (f.Effect == PoweredOff || f.Effect == NoNode) && f.strikes(i.Name) }
+			if r.anyFault(chosenAt, chosenAt, hasNoNode) {
+				state.Instances[n].Process = oracle.Exited
 			}
 		}
 		if better := state.BetterThan(oracle.Instance{Has: loss.from + r.Load.LongestStall}); better != "" {

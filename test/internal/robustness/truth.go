@@ -29,13 +29,18 @@ func (f Fault) endsProcess() bool {
 	return slices.Contains([]Effect{Killed, NoNode, PoweredOff, VolumeLost, Evicted, Drained}, f.Effect)
 }
 
-// aftermath is for how long after its end a fault still counts, during a span.
+// aftermath is for how long after its end a fault still counts, during a span. That is longer for a restarted instance that has had no
+// primary to follow since, because the election first waits for the absent instances.
 func (r *Record) aftermath(f Fault, w span, podStart time.Duration) time.Duration {
-	anotherIsAbsent := r.anyFault(w.from, w.until, func(other Fault) bool {
-		return other.isCrash() && (other.endsProcess() || other.Effect == Silent) && !slices.Equal(other.Impairs, f.Impairs)
-	})
-	primaryWasRestarted := f.isCrash() && f.endsProcess() && f.strikes(r.primaryAt(w.from))
-	if primaryWasRestarted && anotherIsAbsent && !r.Episode.Kind.Quorum {
+	if !f.isCrash() || !f.endsProcess() || r.Episode.Kind.Quorum {
+		return podStart
+	}
+	isAwaited := func(other Fault) bool {
+		isAbsent := other.isCrash() && (other.endsProcess() || other.Effect == Silent) && !slices.Equal(other.Impairs, f.Impairs)
+		tookPrimaryDuringStart := other.strikes(r.primaryAt(other.From)) && other.From >= f.From && other.From < f.Until+podStart
+		return isAbsent && (f.strikes(r.primaryAt(w.from)) || tookPrimaryDuringStart)
+	}
+	if r.anyFault(w.from, w.until, isAwaited) {
 		return podStart + absentWait
 	}
 	return podStart
