@@ -29,6 +29,10 @@ test-platforms: ## The clouds' upgrades, spot notices and slow Services, and the
 robustness-page: ## Write docs/reference/robustness.md from the records in RESULTS
 	go run ./test/internal/robustness/report -page docs/reference/robustness.md '$(RESULTS)'
 
+.PHONY: platforms-page
+platforms-page: ## Write docs/reference/cloud-episodes.md from the records of test-platforms
+	go run ./test/internal/robustness/report -cloud-page docs/reference/cloud-episodes.md '$(RESULTS)' '$(RESULTS)-real-timers'
+
 ##@ Long runs that need root
 .PHONY: test-split-brain
 test-split-brain: ## Cut off the node of the leading operator and three primaries, at ten moments of a second; needs root. RELEASE=ca67115f fails

@@ -82,6 +82,9 @@ func TestTheJudge(t *testing.T) {
 	slowServices := Fault{Until: 50 * s, RoutingDelay: 10 * s}
 	announced := Fault{From: 30 * s, Until: 30 * s, Notice: 20 * s, Impairs: []string{"a", "c"}, Effect: PoweredOff}
 	refusedWriter := Request{Client: AtService, Sent: 12 * s, Ended: 12 * s, Outcome: Refused, Error: "READONLY You can't write"}
+	replicasKilledAt := func(at time.Duration) Fault {
+		return Fault{From: at, Until: at, Impairs: []string{"b", "c"}, Effect: Killed}
+	}
 	advises := func(r *Record) { r.Statuses[1].Message = "to go on: " + command }
 	readsStale := func(r *Record) { r.Anomalies = []string{"stale"} }
 	consents := func(at time.Duration) func(*Record) {
@@ -111,6 +114,8 @@ func TestTheJudge(t *testing.T) {
 		{"a restarted primary waits for absent replicas", story("async", 20*s, killed, absent), ""},
 		{"but not for ever", story("async", 28*s, killed, absent), WritesReturn},
 		{"and not for those that are there", story("async", 20*s, killed), WritesReturn},
+		{"restarted replicas wait for an absent primary", story("async", 15*s, replicasKilledAt(struck-2*s), gone), ""},
+		{"but not if they have followed it since", story("async", 15*s, replicasKilledAt(-2*s), gone), WritesReturn},
 
 		{"a loss in a drain", story("async", s, drained, lagging).losing(s), NoMoreLoss},
 		{"unless a person has accepted it", story("async", 5*s, deleted, lagging).losing(s).changed(consents(14 * s)), ""},
@@ -194,6 +199,24 @@ func TestTheJudge(t *testing.T) {
 	}
 }
 
+func TestAnInstanceThatIsOffAtTheElectionIsNoBetterChoice(t *testing.T) {
+	const exits, elected = 20 * s, 30 * s
+	lagging := Fault{Until: 50 * s, Lags: []string{"b", "c"}, Effect: SlowLink, Peer: "a"}
+	shutdown := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}, Effect: Evicted}
+	for offAt, isNeedless := range map[time.Duration]bool{elected - 5*s: false, elected + 5*s: true} {
+		r := story("async", 0, lagging, shutdown, Fault{From: offAt, Until: 50 * s, Impairs: []string{"a"}, Effect: PoweredOff})
+		r.Requests = slices.DeleteFunc(r.Requests, func(q Request) bool { return q.Sent >= exits && q.Sent < elected })
+		for i, q := range r.Requests {
+			if q.Sent > 5*s && q.Sent < exits {
+				r.Requests[i].Ran = 0
+			}
+		}
+		if v := r.needlessLoss(); (v != nil) != isNeedless {
+			t.Errorf("with the node off at %v, the judge finds %v", offAt, v)
+		}
+	}
+}
+
 func TestOnlyLatenessOnAnOverloadedMachineIsPlayedAgain(t *testing.T) {
 	idle, busy := &Record{}, &Record{Load: Load{LongestStall: s}}
 	late, lost := []Violation{{Rule: WritesReturn}}, []Violation{{Rule: WritesReturn}, {Rule: NoMoreLoss}}
@@ -230,5 +253,29 @@ func TestThePageBeginsWithTheDefaultCluster(t *testing.T) {
 	beforeGrids, _, _ := strings.Cut(page, "## Failures of the primary")
 	if want := "| `kill` | the primary is killed | 1.1 s (a) |"; !strings.Contains(beforeGrids, want) {
 		t.Errorf("the page does not begin with %q:\n%s", want, page)
+	}
+}
+
+func TestTheCloudsPageKeepsTheTimersApart(t *testing.T) {
+	kill := Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed}
+	spot, slowKill := story("async", s, kill), story("quorum", 2*s, kill).losing(s)
+	spot.Episode.Event = "spot"
+	page := CloudPage("abc", []*Record{spot}, []*Record{slowKill})
+	short, defaults, _ := strings.Cut(page, "## With Kubernetes' default timers")
+	if !strings.Contains(short, "| `none` | 1.1 s (a) |  |") || !strings.Contains(short, "None of these episodes has broken a rule") {
+		t.Errorf("the part with short timers is wrong:\n%s", short)
+	}
+	if !strings.Contains(defaults, "| `none+kill` | **fails:** 2.1 s, 20 lost (c) |") || !strings.Contains(defaults, "| `none+kill+quorum` | last |") {
+		t.Errorf("the part with default timers is wrong:\n%s", defaults)
+	}
+}
+
+func TestTheCloudsPageShowsAnUpgradeWithoutItsFreeze(t *testing.T) {
+	drain := Fault{From: s, Until: 8 * s, Planned: true, Impairs: []string{"c"}, Effect: Drained}
+	upgrade := story("async", 2*s, drain, Fault{From: struck, Until: 20 * s, Impairs: []string{"a"}, Effect: Silent})
+	upgrade.Episode.Event = "upgrade-in-turn"
+	page := CloudPage("abc", []*Record{upgrade}, nil)
+	if want := "| `none+upgrade-in-turn+async` | 0.1 s |"; !strings.Contains(page, want) {
+		t.Errorf("the page lacks %q:\n%s", want, page)
 	}
 }

@@ -14,10 +14,9 @@ const pageIntroduction = `# Outage and loss, for each event in each condition
 
 Each cell is an episode on the [local Kubernetes](../../hack/cluster/README.md): a real cluster is put into a condition,
 struck by an event, and healed. [One judge](../internals/robustness.md) holds all episodes to the [guarantees](../guarantees.md).
+The episodes that imitate a cloud have [a page of their own](cloud-episodes.md).
 
-The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Each episode is a single run, and no measurement of
-the usual case: [failover times](failover-times.md) has those. The machine had %.0f runnable threads a core in the median, and the
-outages are shorter on an idle one. Episodes that were played twice, because their first play failed on an overloaded machine: %d.
+%s
 
 A cell has the longest time without an acknowledged write through the Service, the number of acknowledged writes that were lost,
 if any, and the letter of the cluster. The default cluster is a. The writers send about 130 writes a second, and give a silent server
@@ -32,9 +31,65 @@ An empty cell has not been played. These marks say how to read a figure:
 | replayed | This is the second play. The first one is listed under "Failures". |
 `
 
-// Page returns the page of the manual for the records of a commit, of which there must be one at least.
+const cloudPageIntroduction = `# Outage and loss, for what clouds do
+
+<!-- Written by make platforms-page. -->
+
+These episodes imitate the clouds' node upgrades, spot notices and slow Services on the
+[local Kubernetes](../../hack/cluster/README.md). None has run on a cloud. [Versions and platforms](../platforms.md) says what to
+expect and what to set. [The page of the other episodes](robustness.md) explains the cells, and names the other conditions and events.
+
+%s
+`
+
+const provenance = `The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Each episode is a single run,
+and no measurement of the usual case: [failover times](failover-times.md) has those.
+The machine had %.0f runnable threads a core in the median, and the outages are shorter on an idle one.
+Episodes that were played twice, because their first play failed on an overloaded machine: %d.`
+
+// One table of all events would be too wide to read.
+var crashEvents, plannedEvents, cloudEvents = Events[:8], Events[8:14], Events[14:]
+
+// Page returns the page of the manual for the records of make test-robustness, of which there must be one at least.
 func Page(commit string, records []*Record) string {
 	var page strings.Builder
+	conditions, events := withoutClouds(Conditions), withoutClouds(Events)
+	fmt.Fprintf(&page, pageIntroduction, describeRun(commit, records, len(conditions)*len(events)))
+	writeBaselines(&page, events, records)
+	writeGrid(&page, "Failures of the primary", crashEvents, records)
+	writeGrid(&page, "Planned moves, and the operator's failure", plannedEvents, records)
+	writeFailures(&page, records)
+	writeConditions(&page, conditions)
+	writeKinds(&page)
+	return page.String()
+}
+
+// CloudPage returns the page for the records of make test-platforms, with short timers and with Kubernetes' defaults.
+func CloudPage(commit string, records, withRealTimers []*Record) string {
+	var page strings.Builder
+	pairs := len(Conditions)*len(Events) - len(withoutClouds(Conditions))*len(withoutClouds(Events))
+	fmt.Fprintf(&page, cloudPageIntroduction, describeRun(commit, records, pairs))
+	writeBaselines(&page, cloudEvents, records)
+	writeUpgrades(&page, records)
+	writeGrid(&page, "What clouds do to nodes", cloudEvents, records)
+	writeGrid(&page, "Failures of the primary", crashEvents, records)
+	writeGrid(&page, "Planned moves, and the operator's failure", plannedEvents, records)
+	writeFailures(&page, records)
+	page.WriteString("\n## With Kubernetes' default timers\n\n| episode | outage and loss |\n|---|---|\n")
+	for _, r := range withRealTimers {
+		fmt.Fprintf(&page, "| `%s+%s` | %s |\n", r.Episode.Condition, r.Episode.Event, cell([]*Record{r}))
+	}
+	page.WriteString("\n" + failures(withRealTimers))
+	writeConditions(&page, slices.DeleteFunc(slices.Clone(Conditions), func(t Trouble) bool { return !t.Cloud }))
+	return page.String()
+}
+
+func withoutClouds(troubles []Trouble) []Trouble {
+	return slices.DeleteFunc(slices.Clone(troubles), func(t Trouble) bool { return t.Cloud })
+}
+
+// describeRun says of what and under which load the figures were taken.
+func describeRun(commit string, records []*Record, allPairs int) string {
 	pairs := map[[2]string]bool{}
 	var loads []float64
 	replayed := 0
@@ -46,23 +101,32 @@ func Page(commit string, records []*Record) string {
 		loads = append(loads, r.Load.RunnablePerCore)
 	}
 	slices.Sort(loads)
-	fmt.Fprintf(&page, pageIntroduction, commit, len(records), len(pairs), len(Conditions)*len(Events), loads[len(loads)/2], replayed)
-	writeBaselines(&page, records)
-	const crashes, clouds = 8, 14 // of Events; one table of all would be too wide to read
-	writeGrid(&page, "Failures of the primary", Events[:crashes], records)
-	writeGrid(&page, "Planned moves, and the operator's failure", Events[crashes:clouds], records)
-	writeGrid(&page, "What clouds do to nodes", Events[clouds:], records)
-	writeFailures(&page, records)
-	writeLegend(&page)
-	return page.String()
+	return fmt.Sprintf(provenance, commit, len(records), len(pairs), allPairs, loads[len(loads)/2], replayed)
 }
 
 // writeBaselines gives the figures that most readers look for. In the grids, most cells are of other kinds of cluster.
-func writeBaselines(page *strings.Builder, records []*Record) {
+func writeBaselines(page *strings.Builder, events []Trouble, records []*Record) {
 	page.WriteString("\n## The default cluster, with no other fault\n\n| event | meaning | outage and loss |\n|---|---|---|\n")
-	for _, event := range Events {
+	for _, event := range events {
 		isOther := func(r *Record) bool { return r.Episode.Event != event.Name || !r.Episode.isBaseline() }
 		fmt.Fprintf(page, "| `%s` | %s | %s |\n", event.Name, event.Text, cell(slices.DeleteFunc(slices.Clone(records), isOther)))
+	}
+}
+
+// writeUpgrades keeps the drains of a sound cluster apart from the failover with which their episodes end.
+func writeUpgrades(page *strings.Builder, records []*Record) {
+	page.WriteString("\n## The upgrade of a node pool, before the freeze\n\n| episode | outage |\n|---|---|\n")
+	for _, r := range records {
+		freeze := slices.IndexFunc(r.Faults, Fault.isCrash)
+		isSound := freeze == len(r.Faults)-1
+		if !strings.HasPrefix(r.Episode.Event, "upgrade") || !isSound || r.Episode.Kind.Instances < 3 {
+			continue
+		}
+		var outage time.Duration
+		for _, gap := range r.gaps() {
+			outage = max(outage, min(gap.until, r.Faults[freeze].From)-gap.from)
+		}
+		fmt.Fprintf(page, "| `%s` | %.1f s |\n", r.Episode.Name(), outage.Seconds())
 	}
 }
 
@@ -137,6 +201,11 @@ func (r *Record) marks() (marks []string) {
 func letter(k Kind) string { return string(rune('a' + slices.Index(Kinds, k))) }
 
 func writeFailures(page *strings.Builder, records []*Record) {
+	page.WriteString("\n## Failures\n\n" + failures(records))
+}
+
+// failures returns a table of the rules that episodes have broken.
+func failures(records []*Record) string {
 	var rows strings.Builder
 	write := func(r *Record, play string) {
 		for _, v := range Judge(r) {
@@ -150,19 +219,20 @@ func writeFailures(page *strings.Builder, records []*Record) {
 		}
 		write(r, "last")
 	}
-	page.WriteString("\n## Failures\n\n")
 	if rows.Len() == 0 {
-		page.WriteString("None of these episodes has broken a rule.\n")
-		return
+		return "None of these episodes has broken a rule.\n"
 	}
-	page.WriteString("| episode | play | rule | what has happened |\n|---|---|---|---|\n" + rows.String())
+	return "| episode | play | rule | what has happened |\n|---|---|---|---|\n" + rows.String()
 }
 
-func writeLegend(page *strings.Builder) {
+func writeConditions(page *strings.Builder, conditions []Trouble) {
 	page.WriteString("\n## Names\n\n| condition | meaning |\n|---|---|\n")
-	for _, condition := range Conditions {
+	for _, condition := range conditions {
 		fmt.Fprintf(page, "| `%s` | %s |\n", condition.Name, condition.Text)
 	}
+}
+
+func writeKinds(page *strings.Builder) {
 	page.WriteString("\n| letter | cluster | instances | durability | lease |\n|---|---|---|---|---|\n")
 	for _, k := range Kinds {
 		durability := "`Async`"

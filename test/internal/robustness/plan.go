@@ -119,7 +119,8 @@ func (e Episode) troubles() (all []Trouble) {
 	return all
 }
 
-func (e Episode) imitatesCloud() bool {
+// ImitatesCloud reports whether make test-platforms plays the episode.
+func (e Episode) ImitatesCloud() bool {
 	return slices.ContainsFunc(e.troubles(), func(t Trouble) bool { return t.Cloud })
 }
 
@@ -163,13 +164,12 @@ func Plan(seed uint64, only string) ([]Episode, error) {
 		episodes := choose(seed, strings.FieldsFunc(item, func(r rune) bool { return r == '+' || r == ' ' })...)
 		switch item {
 		case "":
-			episodes = slices.DeleteFunc(pairsAndBaselines(seed), Episode.imitatesCloud)
+			episodes = slices.DeleteFunc(pairsAndBaselines(seed), Episode.ImitatesCloud)
 		case Clouds:
 			episodes = cloudEpisodes(seed)
 		}
 		if len(episodes) == 0 {
-			return nil, fmt.Errorf("ONLY=%s matches no episode: docs/reference/robustness.md lists the conditions, events and clusters",
-				item)
+			return nil, fmt.Errorf("ONLY=%s matches no episode: robustness.md and cloud-episodes.md in docs/reference list the names", item)
 		}
 		for _, e := range episodes {
 			if !slices.Contains(plan, e) {
@@ -191,7 +191,7 @@ func (e Episode) isBaseline() bool { return e.Condition == Conditions[0].Name &&
 // cloudEpisodes are the pairs that imitate a cloud, each cloud's condition beside slow links in each drain, and the upgrades of a
 // node pool in each durability.
 func cloudEpisodes(seed uint64) []Episode {
-	episodes := slices.DeleteFunc(pairsAndBaselines(seed), func(e Episode) bool { return !e.imitatesCloud() })
+	episodes := slices.DeleteFunc(pairsAndBaselines(seed), func(e Episode) bool { return !e.ImitatesCloud() })
 	for _, condition := range Conditions {
 		for _, event := range Events {
 			if condition.Cloud && (event.Cloud || event.Name == "drain") {

@@ -78,7 +78,7 @@ func TestTheCloudsAreAPlanOfTheirOwn(t *testing.T) {
 	clouds, _ := Plan(1, Clouds)
 	triples := 0
 	for _, e := range clouds {
-		if again, _ := Plan(1, e.Name()); !slices.Equal(again, []Episode{e}) || !e.imitatesCloud() {
+		if again, _ := Plan(1, e.Name()); !slices.Equal(again, []Episode{e}) || !e.ImitatesCloud() {
 			t.Errorf("%s chooses %v", e.Name(), again)
 		}
 		triples += len(e.Conditions()) - 1
