@@ -265,8 +265,10 @@ func TestTheCloudsPageKeepsTheTimersApart(t *testing.T) {
 	if !strings.Contains(short, "| `none` | 1.1 s (a) |  |") || !strings.Contains(short, "None of these episodes has broken a rule") {
 		t.Errorf("the part with short timers is wrong:\n%s", short)
 	}
-	if !strings.Contains(defaults, "| `none+kill` | **fails:** 2.1 s, 20 lost (c) |") || !strings.Contains(defaults, "| `none+kill+quorum` | last |") {
-		t.Errorf("the part with default timers is wrong:\n%s", defaults)
+	for _, want := range []string{"| `none+kill` | **fails:** 2.1 s, 20 lost (c) |", "| `none+kill+quorum` | last |"} {
+		if !strings.Contains(defaults, want) {
+			t.Errorf("the part with default timers lacks %q:\n%s", want, defaults)
+		}
 	}
 }
 
