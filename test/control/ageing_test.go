@@ -76,7 +76,7 @@ func newAgeing(t *testing.T) *ageing {
 	spec := backedUp(t, 3)
 	spec.TLS = &v1alpha1.TLSSpec{Plaintext: v1alpha1.PlaintextAccepted}
 	spec.Replication.Backlog.Memory = *resource.NewQuantity(ageingBacklog, resource.BinarySI)
-	spec.Replication.Backlog.MinWindow.Duration = time.Second // or the operator would grow the backlog
+	spec.Replication.Backlog.MinWindow.Duration = time.Second // or the operator would grow the backlog much
 	spec.Failover.Automatic = new(false)                      // a busy machine must not add failovers to the weeks
 	a.create(spec)
 	a.kubelet.Adjust = func(pod *corev1.Pod, cmd *exec.Cmd) {
@@ -162,7 +162,7 @@ func (a *ageing) replicasResyncPartially() {
 }
 
 // aReplicaResyncsFully lets a frozen replica leave the backlog. The AOF keeps as much of the stream as the backlog, in whole
-// files, so that takes two rewrites.
+// files, so that takes two rewrites at least. The operator may have grown the backlog after a quick week.
 func (a *ageing) aReplicaResyncsFully() {
 	o := a.ready()
 	primary, absent := o.Status.Primary, a.successor(o)
@@ -170,8 +170,11 @@ func (a *ageing) aReplicaResyncsFully() {
 		a.succeeds(a.kubelet.signal(absent, syscall.SIGSTOP))
 		a.ask(primary, []any{"CLIENT", "KILL", "TYPE", "replica"}, []any{"SET", "missed", a.week})
 		a.rewrite(primary)
-		a.ask(primary, slices.Repeat([][]any{{"SET", "bulk", strings.Repeat("v", ageingBacklog/16)}}, 20)...)
-		a.rewrite(primary)
+		const size, count = ageingBacklog / 16, 20
+		for sent := int64(0); sent <= max(ageingBacklog, a.get().Status.Backlog.DiskBytes); sent += size * count {
+			a.ask(primary, slices.Repeat([][]any{{"SET", "bulk", strings.Repeat("v", size)}}, count)...)
+			a.rewrite(primary)
+		}
 		a.succeeds(a.kubelet.signal(absent, syscall.SIGCONT))
 	})
 }
