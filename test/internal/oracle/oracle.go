@@ -11,15 +11,19 @@ const (
 	plannedPause   = 500 * time.Millisecond // G9
 	shutdownWait   = 10 * time.Second       // G9: a deleted primary waits this long for a successor, and then as long for a replica
 	staleAfter     = 10 * time.Second       // G14
-	absentWait     = 10 * time.Second       // G14: for an instance that is out of reach
 	restartWait    = 45 * time.Second       // G14: for an instance that Kubernetes restarts
 	quorumLeases   = 4                      // a primary refuses writes after so many leases without its replicas
 	refusalWait    = 3 * time.Second        // G17: a primary that refuses writes is replaced after this time
 	noticeTime     = time.Second            // until the operator has seen what the primary had when an instance exited
 )
 
-// HungAfter is how long a disk has to complete nothing before it counts as hung.
-const HungAfter = 5 * time.Second
+// The judge of real clusters needs these times too.
+const (
+	// AbsentWait is how long an election waits for an instance that is out of reach (G14).
+	AbsentWait = 10 * time.Second
+	// HungAfter is how long a disk has to complete nothing before it counts as hung.
+	HungAfter = 5 * time.Second
+)
 
 // Owes returns what a cluster owes if its faults last.
 func Owes(s State) Duty {
@@ -180,7 +184,7 @@ func (s State) waits(successor Instance) (total time.Duration) {
 		case stale && i.Process != Silent:
 			longest = max(longest, restartWait)
 		case stale || !successor.ready():
-			longest = max(longest, absentWait)
+			longest = max(longest, AbsentWait)
 		}
 	}
 	return total + longest

@@ -12,8 +12,6 @@ import (
 const (
 	// podStart is how long the local Kubernetes may take from the end of a fault to a server that has loaded its data.
 	podStart = 10 * time.Second
-	// absentWait is how long an election waits for an absent instance, before it promotes one that was restarted (G14).
-	absentWait = 10 * time.Second
 	// gracePeriod is that of the instances' pods.
 	gracePeriod = 60 * time.Second
 	// slowCatchUp is how long a replica behind a slow link takes to catch up, for each second for which it has fallen behind.
@@ -41,7 +39,7 @@ func (r *Record) aftermath(f Fault, w span, podStart time.Duration) time.Duratio
 		return isAbsent && (f.strikes(r.primaryAt(w.from)) || tookPrimaryDuringStart)
 	}
 	if r.anyFault(w.from, w.until, isAwaited) {
-		return podStart + absentWait
+		return podStart + oracle.AbsentWait
 	}
 	return podStart
 }
