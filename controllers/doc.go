@@ -27,6 +27,7 @@
 //	status        writes the status by compare-and-swap
 //	owned         writes any object of a cluster or a set, and leaves those of others alone
 //	backup, sets  the controllers of archivers and of LockstepShardSet; shards.go connects the second
+//	optional      lets both of them wait for their CRDs
 //
 // A failover does not wait for a queue between its steps. Another operator can continue
 // at any step: the status of the LockstepCluster holds the decisions, stored by

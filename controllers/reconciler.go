@@ -166,7 +166,7 @@ func (r *Reconciler) AddTo(mgr ctrl.Manager) error {
 	}
 	backups := &backup.Controller{
 		Client: r.Client, Live: r.Live, Events: r.Events, Metrics: r.Metrics.backups, Now: r.Now,
-		Pods: desired.PodInputs{DefaultImage: r.Image}, Of: scope.Of, Installation: r.Installation,
+		Pods: desired.PodInputs{DefaultImage: r.Image}, Of: scope.Of, Installation: r.Installation, Namespaces: r.Namespaces,
 	}
 	r.observer.archiveEnd = backups.ArchiveEnd
 	if err := backups.AddTo(mgr); err != nil {

@@ -43,7 +43,7 @@ func working() *control.Status {
 func newStory(t *testing.T) *story {
 	api := fake.NewClientBuilder().Build()
 	s := &story{t: t, c: backedUp(), now: noon, says: map[string]*control.Status{}, events: events.NewFakeRecorder(100)}
-	s.Controller = &Controller{Client: api, Live: api, Events: s.events, Now: func() time.Time { return s.now }, withoutRequests: true}
+	s.Controller = &Controller{Client: api, Live: api, Events: s.events, Now: func() time.Time { return s.now }}
 	s.transport = s
 	s.c.Status.Primary, s.primary = "demo-1", &corev1.Pod{Spec: corev1.PodSpec{NodeName: "primary"}}
 	s.start("first", working())

@@ -11,11 +11,11 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
@@ -25,9 +25,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/internal/optional"
 )
 
 const (
@@ -48,36 +50,37 @@ type Controller struct {
 	Of func(*v1alpha1.LockstepCluster) client.ListOption
 	// Installation is what status.operator says of the clusters to look after; empty for all.
 	Installation string
+	Namespaces   []string // that the caches hold; empty: all
 	Now          func() time.Time
 
-	withoutRequests bool     // the CRD of LockstepBackup is missing
-	sessions        sync.Map // of *session by types.NamespacedName; each belongs to its cluster's reconcile
-	refreshed       sync.Map // of time.Time, likewise: see refreshDue
-	reaches         sync.Map // of reach: see ArchivedUntil and ArchiveEnd
-	drillDoublings  sync.Map // of int: see retryWithMoreMemory
+	watchesRequests atomic.Bool // false while the CRD of LockstepBackup is missing
+	sessions        sync.Map    // of *session by types.NamespacedName; each belongs to its cluster's reconcile
+	refreshed       sync.Map    // of time.Time, likewise: see refreshDue
+	reaches         sync.Map    // of reach: see ArchivedUntil and ArchiveEnd
+	drillDoublings  sync.Map    // of int: see retryWithMoreMemory
 }
 
 // AddTo runs the controller while the manager leads.
 func (r *Controller) AddTo(mgr ctrl.Manager) error {
-	builder := ctrl.NewControllerManagedBy(mgr).Named("backup").
+	built, err := ctrl.NewControllerManagedBy(mgr).Named("backup").
 		For(&v1alpha1.LockstepCluster{}).
 		Owns(&corev1.Pod{}).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers,
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](100*time.Millisecond, pollEvery),
-		})
-	// An operator that was upgraded without its CRDs must still fail clusters over.
-	switch _, err := mgr.GetRESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind("LockstepBackup").GroupKind()); {
-	case meta.IsNoMatchError(err):
-		r.withoutRequests = true
-		mgr.GetLogger().Info("the CRD lockstepbackups.lockstep.dev is missing: install it and restart the operator to take named backups")
-	case err != nil:
-		return fmt.Errorf("look for the CRD of LockstepBackup: %w", err)
-	default:
-		builder = builder.Watches(&v1alpha1.LockstepBackup{}, handler.EnqueueRequestsFromMapFunc(clusterOfRequest))
-	}
-	if err := builder.Complete(r); err != nil {
+		}).
+		Build(r)
+	if err != nil {
 		return fmt.Errorf("build the backup controller: %w", err)
+	}
+	requests := optional.Kind{Name: "LockstepBackup", List: &v1alpha1.LockstepBackupList{}, Live: r.Live, Namespaces: r.Namespaces}
+	err = requests.WhenAvailable(mgr, func() error {
+		r.watchesRequests.Store(true)
+		toCluster := handler.EnqueueRequestsFromMapFunc(clusterOfRequest)
+		return built.Watch(source.Kind[client.Object](mgr.GetCache(), &v1alpha1.LockstepBackup{}, toCluster))
+	})
+	if err != nil {
+		return fmt.Errorf("watch named backups: %w", err)
 	}
 	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
 		<-ctx.Done()

@@ -24,7 +24,7 @@ var errNoPrimary = errors.New("the cluster has no primary that answers")
 
 // openRequests are a cluster's LockstepBackups that are not completed, by name.
 func (r *Controller) openRequests(ctx context.Context, cluster types.NamespacedName) ([]*v1alpha1.LockstepBackup, error) {
-	if r.withoutRequests {
+	if !r.watchesRequests.Load() {
 		return nil, nil
 	}
 	list := &v1alpha1.LockstepBackupList{}

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
@@ -25,6 +24,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/internal/backup"
+	"github.com/lockstep-db/lockstep/controllers/internal/optional"
 	"github.com/lockstep-db/lockstep/controllers/internal/owned"
 	"github.com/lockstep-db/lockstep/controllers/internal/reach"
 )
@@ -87,12 +87,11 @@ type memory struct {
 
 // AddTo runs the controller while the manager leads.
 func (r *Controller) AddTo(mgr ctrl.Manager) error {
-	if why, err := r.unavailable(context.Background()); err != nil {
-		return err
-	} else if why != "" {
-		mgr.GetLogger().Info("shard sets are off: " + why + ", and restart the operator")
-		return nil
-	}
+	sets := optional.Kind{Name: "LockstepShardSet", List: &v1alpha1.LockstepShardSetList{}, Live: r.Live, Namespaces: r.Namespaces}
+	return sets.WhenAvailable(mgr, func() error { return r.build(mgr) })
+}
+
+func (r *Controller) build(mgr ctrl.Manager) error {
 	err := ctrl.NewControllerManagedBy(mgr).Named("lockstepshardset").
 		For(&v1alpha1.LockstepShardSet{}).
 		Watches(&v1alpha1.LockstepCluster{}, handler.EnqueueRequestsFromMapFunc(labelledSet)).
@@ -111,28 +110,6 @@ func (r *Controller) AddTo(mgr ctrl.Manager) error {
 		return fmt.Errorf("build the controller of shard sets: %w", err)
 	}
 	return nil
-}
-
-// unavailable says what to do if sets cannot be watched. An operator that was upgraded without its CRDs or its role
-// must still fail clusters over, and a watch that never begins would stop it.
-func (r *Controller) unavailable(ctx context.Context) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, lookAgain)
-	defer cancel()
-	namespaces := r.Namespaces
-	if len(namespaces) == 0 {
-		namespaces = []string{corev1.NamespaceAll}
-	}
-	for _, namespace := range namespaces {
-		switch err := r.Live.List(ctx, &v1alpha1.LockstepShardSetList{}, client.InNamespace(namespace), client.Limit(1)); {
-		case meta.IsNoMatchError(err), apierrors.IsNotFound(err):
-			return "install the CRD lockstepshardsets.lockstep.dev", nil
-		case apierrors.IsForbidden(err):
-			return "update the operator's role to config/rbac/role.yaml", nil
-		case err != nil:
-			return "", fmt.Errorf("list shard sets: %w", err)
-		}
-	}
-	return "", nil
 }
 
 func labelledSet(_ context.Context, o client.Object) []reconcile.Request {

@@ -1,7 +1,6 @@
 package sets
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -11,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
@@ -202,25 +200,6 @@ func TestWhichClaimsGoWithAShard(t *testing.T) {
 				t.Errorf("%d claims are left, want %d", len(left.Items), c.want)
 			}
 		})
-	}
-}
-
-type refusing struct {
-	client.Reader
-	err error
-}
-
-func (r refusing) List(context.Context, client.ObjectList, ...client.ListOption) error { return r.err }
-
-func TestTheOperatorRunsWithoutTheCRDOrTheRightsForSets(t *testing.T) {
-	for want, refusal := range map[string]error{
-		"install the CRD": &meta.NoKindMatchError{},
-		"role":            apierrors.NewForbidden(corev1.Resource("lockstepshardsets"), "", errors.New("no rule")),
-	} {
-		r := &Controller{Live: refusing{err: refusal}}
-		if why, err := r.unavailable(t.Context()); err != nil || !strings.Contains(why, want) {
-			t.Errorf("after %v: %q, %v", refusal, why, err)
-		}
 	}
 }
 
