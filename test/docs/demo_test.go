@@ -88,10 +88,10 @@ func shell(t *testing.T, script string) {
 	private := t.TempDir()
 	command.Env = append(os.Environ(), "KUBECACHEDIR="+private, "HELM_CACHE_HOME="+private, "HELM_CONFIG_HOME="+private)
 	out, err := command.Output()
-	t.Logf("%s", out)
-	if err != nil {
-		t.Fatalf("%v after:\n%s", err, &trace)
+	if err != nil { // the cause comes first, since reports of long logs are cut short
+		t.Fatalf("%v after:\n%s\nIt had printed:\n%s", err, lastLines(trace.String(), 60), out)
 	}
+	t.Logf("%s", out)
 	rest := string(out)
 	for _, line := range regexp.MustCompile(`# prints (.*)`).FindAllStringSubmatch(script, -1) {
 		var found bool
@@ -100,6 +100,22 @@ func shell(t *testing.T, script string) {
 		}
 	}
 }
+
+func lastLines(text string, n int) string {
+	lines := strings.Split(text, "\n")
+	return strings.Join(lines[max(0, len(lines)-n):], "\n")
+}
+
+// explainFailure adds to the trace what the resources say when a command fails, because the cleanup removes them.
+const explainFailure = `
+explain() {
+	set +ex
+	kubectl get lsc,lss,pods
+	kubectl get lsc,lss -o jsonpath='{range .items[*].status.conditions[?(@.status=="False")]}{.type} {.reason}: {.message}{"\n"}{end}' | sort -u
+	exit 1
+} >&2
+trap explain ERR
+`
 
 // runQuickStart runs the page in one shell: the block below the heading of one way to start, and the console blocks after all ways.
 // The script afterwards follows in the same shell.
@@ -113,7 +129,7 @@ func runQuickStart(t *testing.T, way, afterwards string) {
 	if first == nil {
 		t.Fatalf("the page has no commands below the heading %q", way)
 	}
-	script += first[1]
+	script += first[1] + explainFailure
 	for _, block := range console.FindAllStringSubmatch(steps, -1) {
 		script += block[1]
 	}
