@@ -10,19 +10,23 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/google/pprof/profile"
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
 // gauged is a process whose figures have to level off.
 type gauged struct {
-	name    string
-	pid     int
-	metrics string // host:port
+	name     string
+	pid      int
+	metrics  string // host:port
+	profiles string // host:port; only the operator has one
 }
 
 // figure is something that a leak would raise.
@@ -42,7 +46,8 @@ func (a *ageing) processes() []gauged {
 	all := []gauged{a.operator}
 	for _, pod := range a.kubelet.Pods() {
 		if strings.HasPrefix(pod.Name, "demo-") {
-			all = append(all, gauged{pod.Name, pod.Process.Pid, net.JoinHostPort(pod.IP, strconv.Itoa(desired.HTTPPort))})
+			metrics := net.JoinHostPort(pod.IP, strconv.Itoa(desired.HTTPPort))
+			all = append(all, gauged{name: pod.Name, pid: pod.Process.Pid, metrics: metrics})
 		}
 	}
 	slices.SortFunc(all, func(a, b gauged) int { return strings.Compare(a.name, b.name) })
@@ -60,7 +65,7 @@ func (a *ageing) measure() map[figure]float64 {
 		figures[figure{p.name, "descriptors", slackOfCounts}] = float64(len(descriptors))
 		figures[figure{p.name, "metric series", slackOfCounts}] = float64(len(series))
 		figures[figure{p.name, "goroutines", slackOfCounts}] = series["go_goroutines"]
-		figures[figure{p.name, "bytes of live heap", slackOfMemory}] = series["go_gc_heap_live_bytes"]
+		figures[figure{p.name, "bytes of live heap", slackOfMemory}] = series["go_gc_heap_live_bytes"] - a.recentEventBytes(p)
 		if used, isServer := series["lockstep_memory_used_bytes"]; isServer {
 			figures[figure{p.name, "bytes of used memory", slackOfMemory}] = used
 			figures[figure{p.name, "files", slackOfCounts}] = a.countFiles(p.name)
@@ -69,19 +74,41 @@ func (a *ageing) measure() map[figure]float64 {
 	return figures
 }
 
-func (a *ageing) scrape(p gauged) (series map[string]float64) {
-	request, err := http.NewRequestWithContext(a.t.Context(), http.MethodGet, "http://"+p.metrics+"/metrics", nil)
+// recentEventBytes is what client-go keeps of the last 6 to 12 minutes' events, to count repetitions. That is as long as the
+// whole test takes, so this cache would pass for a leak.
+func (a *ageing) recentEventBytes(p gauged) (bytes float64) {
+	if p.profiles == "" {
+		return 0
+	}
+	heap, err := profile.ParseData(a.download(p.profiles + "/debug/pprof/heap"))
+	a.succeeds(err)
+	heap.FilterSamplesByName(regexp.MustCompile(`^k8s\.io/client-go/tools/events\.`), nil, nil, nil)
+	inUse, err := heap.SampleIndexByName("inuse_space")
+	a.succeeds(err)
+	for _, sample := range heap.Sample {
+		bytes += float64(sample.Value[inUse])
+	}
+	return bytes
+}
+
+func (a *ageing) download(address string) []byte {
+	request, err := http.NewRequestWithContext(a.t.Context(), http.MethodGet, "http://"+address, nil)
 	a.succeeds(err)
 	response, err := http.DefaultClient.Do(request)
 	a.succeeds(err)
 	defer func() { _ = response.Body.Close() }()
-	text, err := io.ReadAll(response.Body)
+	body, err := io.ReadAll(response.Body)
 	a.succeeds(err)
+	return body
+}
+
+func (a *ageing) scrape(p gauged) (series map[string]float64) {
 	series = map[string]float64{}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(string(a.download(p.metrics + "/metrics"))) {
 		if end := strings.LastIndexByte(line, ' '); line[0] != '#' && end > 0 {
-			series[line[:end]], err = strconv.ParseFloat(strings.TrimSpace(line[end:]), 64)
+			value, err := strconv.ParseFloat(strings.TrimSpace(line[end:]), 64)
 			a.succeeds(err)
+			series[line[:end]] = value
 		}
 	}
 	if series["go_goroutines"] == 0 || series["go_gc_heap_live_bytes"] == 0 {

@@ -32,7 +32,9 @@ var weeks = flag.Int("weeks", 0, "how many weeks TestNothingGrowsWithAge plays; 
 
 const (
 	// collectOften keeps a process's figure of its live heap current.
-	collectOften  = "GOGC=10"
+	collectOften = "GOGC=10"
+	// profileFinely lets a heap profile tell a few kilobytes apart.
+	profileFinely = "GODEBUG=memprofilerate=2048"
 	ageingBacklog = 1 << 20
 )
 
@@ -93,12 +95,14 @@ func newAgeing(t *testing.T) *ageing {
 func (a *ageing) startOperator(context.Context, *sync.WaitGroup) {
 	kubeconfig := filepath.Join(a.t.TempDir(), "kubeconfig")
 	a.succeeds(os.WriteFile(kubeconfig, stage.api.Kubeconfig, 0o600))
-	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(rig.FreePort(a.t)))
+	freeAddress := func() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(rig.FreePort(a.t))) }
+	metrics, profiles := freeAddress(), freeAddress()
 	cmd := exec.Command(rig.Program(a.t, "lockstep-operator"), "--instance-image=played", "--namespaces="+a.namespace, "--leader-elect",
-		"--leader-elect-namespace="+a.namespace, "--metrics-address="+address, "--health-address=0", "--routing-delay=3s")
-	cmd.Env = []string{"KUBECONFIG=" + kubeconfig, collectOften}
+		"--leader-elect-namespace="+a.namespace, "--metrics-address="+metrics, "--pprof-address="+profiles, "--health-address=0",
+		"--routing-delay=3s")
+	cmd.Env = []string{"KUBECONFIG=" + kubeconfig, collectOften, profileFinely}
 	rig.Start(a.t, cmd, `"start"`)
-	a.operator = gauged{name: "operator", pid: cmd.Process.Pid, metrics: address}
+	a.operator = gauged{name: "operator", pid: cmd.Process.Pid, metrics: metrics, profiles: profiles}
 }
 
 // ask sends commands to an instance on a connection of their own, and returns the last reply.
