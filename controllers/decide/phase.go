@@ -21,6 +21,9 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 	writersWait := withReason(c.Status.Conditions, v1alpha1.ReasonWritersHeldBack) != nil
 	reconciling := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReconciling)
 	awaitsGrowth := reconciling != nil && reconciling.Reason == v1alpha1.ReasonGrowing
+	// A change in place takes no instance away, so it must not hide that one is missing.
+	lacksInstances := withReason(c.Status.Conditions, v1alpha1.ReasonInstancesNotReady) != nil
+	changesInPlace := withReason(c.Status.Conditions, v1alpha1.ReasonConfigPending) != nil && !lacksInstances
 	switch {
 	case c.DeletionTimestamp != nil:
 		return v1alpha1.PhaseDeleting
@@ -49,7 +52,7 @@ func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails 
 		return v1alpha1.PhaseUnavailable
 	case is(v1alpha1.ConditionStalled):
 		return v1alpha1.PhaseStalled
-	case is(v1alpha1.ConditionRollingUpdate), withReason(c.Status.Conditions, v1alpha1.ReasonConfigPending) != nil, awaitsGrowth:
+	case is(v1alpha1.ConditionRollingUpdate), changesInPlace, awaitsGrowth:
 		return v1alpha1.PhaseUpdating
 	}
 	return v1alpha1.PhaseDegraded

@@ -17,3 +17,17 @@ func TestAClusterIsNotHealthyWhileWritesWaitForGrowth(t *testing.T) {
 		}
 	}
 }
+
+// While a replica was away, the phase flickered between Degraded and Updating at each step of the backlog's growth.
+func TestAChangeInPlaceDoesNotHideAMissingInstance(t *testing.T) {
+	for isMissing, want := range map[bool]v1alpha1.Phase{false: v1alpha1.PhaseUpdating, true: v1alpha1.PhaseDegraded} {
+		c, obs := wellCluster()
+		obs.Members[0].Pod.Reconfiguring = true
+		if isMissing {
+			obs.Members[2].View = View{}
+		}
+		if got := Reported(c, obs, Decide(c, obs, testNow), nil, testNow).Status.Phase; got != want {
+			t.Errorf("with an instance missing: %t, the cluster is %s, want %s", isMissing, got, want)
+		}
+	}
+}
