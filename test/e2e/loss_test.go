@@ -20,7 +20,12 @@ import (
 // routeToReplicas adds or deletes routes in the primary's pod that drop all it sends to its replicas.
 func (c *cluster) routeToReplicas(verb string, lc *v1alpha1.LockstepCluster) {
 	c.t.Helper()
-	process := fmt.Sprint(processOf(c.t, c.pod(lc.Status.Primary), serverProgram))
+	var process string
+	eventually(c.t, settle, "the server of "+lc.Status.Primary, func() (bool, string) { // the kubelet may be about to restart it
+		pid, found := findProcess(c.t, string(c.pod(lc.Status.Primary).UID), serverProgram)
+		process = fmt.Sprint(pid)
+		return found, "it does not run"
+	})
 	for _, name := range c.replicas(lc) {
 		route := exec.Command("nsenter", "--target", process, "--net", "ip", "route", verb, "blackhole", c.pod(name).Status.PodIP)
 		if out, err := route.CombinedOutput(); err != nil {
