@@ -24,7 +24,11 @@ func (m *member) declareMemory(maxmemory, reachable int64, more ...string) {
 	st := m.newStatus()
 	request := instance.ConfigRequest{Epoch: st.Epoch, BootID: st.BootID, StatusSeq: st.Seq, ReachableMaxBytes: reachable * mebibyte,
 		File: fmt.Sprintf("maxmemory %dmb\n%s\n", maxmemory, strings.Join(more, "\n"))}
-	if st = m.must(m.api.Configure(m.ctx(), request)); !st.Config.Reflects(request) || st.Config.Error != "" {
+	st, err := m.api.Configure(m.ctx(), request)
+	if instance.CodeOf(err) == instance.CodeBusy { // a large write that the new memory has released runs before the answer
+		st, err = m.until("the configuration is applied", func(st *instance.Status) bool { return st.Config.Reflects(request) }), nil
+	}
+	if st = m.must(st, err); !st.Config.Reflects(request) || st.Config.Error != "" {
 		m.t.Fatalf("the configuration is %+v after %+v", st.Config, request)
 	}
 }
