@@ -190,6 +190,12 @@ func TestPluginMovesData(t *testing.T) {
 	})
 	c.succeeds("status west", `Standby of: +east-rw:6379 \(Following\), \d+ seconds behind`)
 	c.fails("cli west SET side west", "READONLY")
+	// The promotion may elect either instance.
+	fullResyncs := func() [2]string {
+		of := func(instance string) string { return west.infoField(west.address(instance), "stats", "sync_full") }
+		return [2]string{of("west-1"), of("west-2")}
+	}
+	before := fullResyncs()
 	promotion := c.background("promote west")
 	promotion("has stopped its writes")
 	c.succeeds("cli east SET side east", "OK")
@@ -197,8 +203,10 @@ func TestPluginMovesData(t *testing.T) {
 	promotion("Done.*nothing was lost")
 	c.succeeds("cli west SET side west GET", "^east\n$")
 	c.waitTrue(v1alpha1.ConditionStandbyInSync)
-	c.succeeds("cli east INFO replication", "role:slave")
-	c.succeeds("cli west INFO stats", "sync_partial_ok:[2-9]") // its own replica, and east
+	c.succeeds("cli east INFO replication", "(?s)role:slave.*master_link_status:up")
+	if after := fullResyncs(); after != before {
+		t.Errorf("the change of sides has cost a full resync: sync_full of west's instances was %v, and is %v", before, after)
+	}
 	c.succeeds("hibernate west", "Done")
 	c.succeeds("promote east --force", "may be lost")
 	c.succeeds("cli east SET side east GET", "^west\n$")
