@@ -68,6 +68,31 @@ func (s *server) updatePromise(settled bool) {
 	}
 }
 
+// holderCount is how many replicas make a write safe. A larger number applies to new writes at once. It applies to earlier
+// writes when a status has called the terms settled, because only then does the operator store it for elections.
+type holderCount struct {
+	epoch          uint64
+	earlier, asked int
+	raisedAt       time.Duration
+}
+
+func (s *server) updateHolderCount(settled bool) {
+	count, asked, epoch := &s.holderCount, s.node.Sync().Replicas, s.machine.RoleEpoch()
+	isRaised := epoch == count.epoch && count.earlier > 0 && asked > count.earlier
+	if settled || !isRaised {
+		*count = holderCount{epoch: epoch, earlier: asked, asked: asked}
+	} else if asked != count.asked {
+		count.asked, count.raisedAt = asked, s.world.now
+	}
+}
+
+func (c holderCount) ofWriteAt(made time.Duration) int {
+	if made <= c.raisedAt {
+		return c.earlier
+	}
+	return c.asked
+}
+
 // checkGrace fails if a client learns of an unsafe write while a write as old as the primary's bound is unsafe, too.
 func (s *server) checkGrace(write int) {
 	w, terms := s.world, s.node.Sync()
@@ -75,6 +100,7 @@ func (s *server) checkGrace(write int) {
 		return
 	}
 	s.updatePromise(false)
+	s.updateHolderCount(false)
 	if terms.MaxLoss == 0 {
 		return
 	}
@@ -83,7 +109,7 @@ func (s *server) checkGrace(write int) {
 		if w.times.author[write] != s {
 			holders++ // an earlier primary
 		}
-		return holders >= terms.Replicas && (s.aof == nil || s.keeps(write, servertest.PodLoss))
+		return holders >= s.holderCount.ofWriteAt(w.times.made[write]) && (s.aof == nil || s.keeps(write, servertest.PodLoss))
 	}
 	youngFrom := func(age time.Duration) int {
 		return sort.Search(len(s.writes), func(i int) bool { return w.now-w.times.made[s.writes[i]] < age })
@@ -281,6 +307,12 @@ func TestTheBoundHoldsWhenReplicasLag(t *testing.T) {
 	if losses == 0 && *seedFlag == 0 {
 		t.Error("the simulation tests too little")
 	}
+}
+
+// In these seeds, minSyncReplicas is raised while the second replica lags by more than the bound.
+func TestTheBoundHoldsWhileMoreReplicasAreAskedFor(t *testing.T) {
+	seeds := []uint64{249, 256}
+	playSeeds(t, len(seeds), func(i uint64) *world { return boundedLag(seeds[i%2]) })
 }
 
 func TestNoStaleReplicaReplacesAPrimaryThatComesBack(t *testing.T) {

@@ -60,6 +60,7 @@ type memory struct {
 	terms                 int // counts the changes of what a reply promises
 	syncReplicas          int
 	promised              promise
+	holderCount           holderCount
 	untimed               []int         // the writes of this iteration
 	handedOverUntil       time.Duration // on its clock; until then replies may leave without a lease
 	excusedAt, resyncedAt time.Duration
@@ -319,6 +320,7 @@ func (s *server) status() *instance.Status {
 	s.describeDisk(st)
 	if st.Sync != nil && s.machine.ActingPrimary() {
 		s.updatePromise(st.Sync.Settled)
+		s.updateHolderCount(st.Sync.Settled)
 	}
 	return st
 }
