@@ -180,7 +180,9 @@ func TestSizingGivesOlderDataTheMemoryItNeeds(t *testing.T) {
 	// shrink leaves 250 MiB on the fourth claim only.
 	shrink := func(c *cluster) {
 		c.update(manifest(3, "1Gi"))
-		eventually(t, settle, "the fourth pod to go", func() (bool, string) { return len(c.instancePods()) == 3, "" })
+		eventually(c.t, settle, "the fourth instance to go", func() (bool, string) {
+			return len(c.instancePods()) == 3 && len(c.get().Status.Members) == 3, ""
+		})
 		c.waitReady()
 		primary := c.grower().dial(c.service("rw"))
 		defer primary.Close()
@@ -219,8 +221,13 @@ func TestSizingGivesOlderDataTheMemoryItNeeds(t *testing.T) {
 	})
 }
 
+// rewriteAOFs follows a FLUSHALL. It waits until the keys are freed, because a server would count their memory for the new AOF.
 func (c *cluster) rewriteAOFs() {
 	for _, pod := range c.instancePods() {
+		eventually(c.t, settle, "the flushed keys to be freed", func() (bool, string) {
+			pending := c.infoField(c.address(pod.Name), "memory", "lazyfree_pending_objects")
+			return pending == "0", pending
+		})
 		server := c.grower().dial(c.address(pod.Name))
 		eventually(c.t, settle, "an AOF rewrite", func() (bool, string) {
 			err := server.BgRewriteAOF(c.t.Context()).Err()
