@@ -126,7 +126,10 @@ func TestSizingGoesOnWhileAReplicasZoneIsOut(t *testing.T) {
 	succeed(t, kubectl("cordon", replica.Spec.NodeName))
 	uncordon := func() { succeed(t, kubectl("uncordon", replica.Spec.NodeName)) }
 	t.Cleanup(uncordon)
+	succeed(t, kube.Delete(t.Context(), replica))
+	c.schedulerSays(replica.Name, schedulersays.Cordoned)
 
+	// This node has no kubelet, and so stays ready for less time than a pod takes to stop.
 	const full = "e2e-full"
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: full}}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastHeartbeatTime: metav1.Now()}}
@@ -139,7 +142,6 @@ func TestSizingGoesOnWhileAReplicasZoneIsOut(t *testing.T) {
 		succeed(t, kube.Get(t.Context(), client.ObjectKeyFromObject(node), node))
 		return len(node.Spec.Taints) == 0, fmt.Sprint(node.Spec.Taints)
 	})
-	succeed(t, kube.Delete(t.Context(), replica))
 	c.schedulerSays(replica.Name, schedulersays.Cordoned, schedulersays.InsufficientMemory, schedulersays.VolumeIsElsewhere)
 
 	g := c.grower()
