@@ -168,7 +168,7 @@ func TestSizingLeavesAStrayVolumeAlone(t *testing.T) {
 	succeed(t, kubectl("wait", "--for", "jsonpath={.status.phase}=Available", "pv/e2e-stray"))
 
 	c := newPendingCluster(t, "stray", asInTheREADME(t))
-	c.schedulerSays(c.name + "-3")
+	c.schedulerSays(c.name+"-3", schedulersays.UnboundClaim)
 	c.waitClaims("3 of [9Gi Pending]")
 	restoreDefault()
 	c.waitClaims("3 of [9Gi Bound]")
