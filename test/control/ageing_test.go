@@ -6,9 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"net"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -93,14 +91,11 @@ func newAgeing(t *testing.T) *ageing {
 
 // startOperator runs the real program, since an operator within the test would share the test's heap and descriptors.
 func (a *ageing) startOperator(context.Context, *sync.WaitGroup) {
-	kubeconfig := filepath.Join(a.t.TempDir(), "kubeconfig")
-	a.succeeds(os.WriteFile(kubeconfig, stage.api.Kubeconfig, 0o600))
 	freeAddress := func() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(rig.FreePort(a.t))) }
 	metrics, profiles := freeAddress(), freeAddress()
-	cmd := exec.Command(rig.Program(a.t, "lockstep-operator"), "--instance-image=played", "--namespaces="+a.namespace, "--leader-elect",
-		"--leader-elect-namespace="+a.namespace, "--metrics-address="+metrics, "--pprof-address="+profiles, "--health-address=0",
-		"--routing-delay=3s")
-	cmd.Env = []string{"KUBECONFIG=" + kubeconfig, collectOften, profileFinely}
+	cmd := operatorCommand(a.t, stage.api, a.namespace, "--namespaces="+a.namespace, "--routing-delay=3s",
+		"--metrics-address="+metrics, "--pprof-address="+profiles)
+	cmd.Env = append(cmd.Env, collectOften, profileFinely)
 	rig.Start(a.t, cmd, `"start"`)
 	a.operator = gauged{name: "operator", pid: cmd.Process.Pid, metrics: metrics, profiles: profiles}
 }

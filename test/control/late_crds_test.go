@@ -2,9 +2,6 @@ package control
 
 import (
 	"context"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -31,12 +28,7 @@ func TestCRDsThatComeAfterTheOperatorNeedNoRestart(t *testing.T) {
 	api, err := apiserver.Start(apiserver.Options{Scheme: scheme(), CRDFolders: []string{crds + "/lockstep.dev_lockstepclusters.yaml"}})
 	succeeds("start the API server", err)
 	t.Cleanup(func() { _ = api.Stop() })
-	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
-	succeeds("write the kubeconfig", os.WriteFile(kubeconfig, api.Kubeconfig, 0o600))
-	operator := exec.Command(rig.Program(t, "lockstep-operator"), "--instance-image=played", "--leader-elect",
-		"--leader-elect-namespace=default", "--metrics-address=0", "--health-address=0")
-	operator.Env = []string{"KUBECONFIG=" + kubeconfig}
-	rig.Start(t, operator, "Starting workers")
+	rig.Start(t, operatorCommand(t, api, "default", "--metrics-address=0"), "Starting workers")
 
 	_, err = envtest.InstallCRDs(api.Config, envtest.CRDInstallOptions{Paths: []string{crds}, MaxTime: patience})
 	succeeds("install the other CRDs", err)

@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -153,11 +152,8 @@ func TestTopNamesAMissingPrimary(t *testing.T) {
 
 // withOperatorProcess runs the operator's program with leader election, instead of a reconciler in the test's process.
 func (c *cluster) withOperatorProcess() *rig.Process {
-	kubeconfig := filepath.Join(c.t.TempDir(), "kubeconfig")
-	c.succeeds(os.WriteFile(kubeconfig, stage.api.Kubeconfig, 0o600))
-	cmd := exec.Command(rig.Program(c.t, "lockstep-operator"), "--leader-elect", "--instance-image=played", "--metrics-address=0",
-		"--health-address=0", "--namespaces="+c.namespace, "--leader-elect-namespace="+c.namespace)
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig)
+	cmd := operatorCommand(c.t, stage.api, c.namespace, "--namespaces="+c.namespace, "--metrics-address=0")
+	cmd.Env = append(os.Environ(), cmd.Env...)
 	c.repeat(func(ctx context.Context) {
 		if err := c.kubelet.Run(ctx); err != nil {
 			c.t.Errorf("kubelet: %v", err)
