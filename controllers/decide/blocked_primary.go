@@ -79,6 +79,26 @@ func (fs facts) lacksQuorum() bool {
 	return st.Refusal != nil && st.Refusal.Reason == instance.RefusesReplicas && st.Sync != nil && st.Sync.Stuck
 }
 
+// disksPreventQuorum reports whether every write waits for a replica that cannot connect, because its disk is down. The primary
+// knows nothing of that disk: it reports the lack of replicas only after a write has waited for four leases.
+func (fs facts) disksPreventQuorum() bool {
+	st := fs.primary.View.Status
+	if st.Sync == nil || st.Sync.MaxLossMillis > 0 || connectedForQuorum(st) >= st.Sync.Replicas {
+		return false
+	}
+	var shutOut, others int
+	for _, m := range fs.obs.Members {
+		switch {
+		case !m.Voter || m.Name == fs.status.Primary:
+		case m.heard() && diskIsDown(m.View.Status) && !fs.linked(m):
+			shutOut++
+		default:
+			others++
+		}
+	}
+	return shutOut > 0 && others < st.Sync.Replicas
+}
+
 // soundReplicas are the voters other than the primary that could lead or follow now.
 func (fs facts) soundReplicas() (sound []Member) {
 	for _, m := range fs.obs.Members {

@@ -148,6 +148,9 @@ func (rp report) primaryTakesWrites(d Decision) metav1.Condition {
 	case st.Refusal != nil:
 		return condition(kind, false, v1alpha1.ReasonPrimaryRefusesWrites, "%s refuses writes: %s%s",
 			rp.status.Primary, st.Refusal.Message, rp.words.wayOutOfRefusal())
+	case rp.facts.disksPreventQuorum():
+		return condition(kind, false, v1alpha1.ReasonPrimaryRefusesWrites,
+			"%s cannot acknowledge writes: too few replicas can follow it%s", rp.status.Primary, rp.words.wayWithoutQuorum())
 	}
 	return condition(kind, true, v1alpha1.ReasonPrimaryTakesWrites, "%s is the primary of epoch %d, and accepts writes",
 		rp.status.Primary, rp.epoch)

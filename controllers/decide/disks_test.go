@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
@@ -216,5 +218,47 @@ func TestTheConditionNamesTheDisk(t *testing.T) {
 		if (got.Status == "True") != tt.ready || got.Reason != tt.reason || !strings.Contains(got.Message, tt.says) {
 			t.Errorf("%+v, want %s with %q", got, tt.reason, tt.says)
 		}
+	}
+}
+
+// A primary with a hung disk handed over in a cluster of two, and could not follow. For four more leases the status said that the
+// successor accepted writes.
+func TestDisksThatPreventTheQuorumAreReportedAtOnce(t *testing.T) {
+	for _, tt := range []struct {
+		name          string
+		hung          int
+		connected     bool
+		maxLossMillis int64
+		available     bool
+	}{
+		{name: "no replica can connect", hung: 2},
+		{name: "a sound replica is about to connect", hung: 1, available: true},
+		{name: "the replicas are still connected", hung: 2, connected: true, available: true},
+		{name: "maxLoss lets writes pass for now", hung: 2, maxLossMillis: 5000, available: true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			c, o := quorumCluster()
+			primary, replicas := o.Members[0].View.Status, o.Members[1:]
+			primary.Sync.MaxLossMillis = tt.maxLossMillis
+			for _, m := range replicas[:tt.hung] {
+				diskIs(m, instance.DiskHung)
+			}
+			if !tt.connected {
+				primary.Replicas = nil
+				for _, m := range replicas {
+					m.View.Status.Upstream.State = instance.LinkConnecting
+				}
+			}
+			SetConditions(c, o, Decide(c, o, testNow), nil, testNow)
+			got := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionPrimaryAvailable)
+			if meta.IsStatusConditionTrue(c.Status.Conditions, got.Type) != tt.available {
+				t.Fatalf("%+v", got)
+			}
+			for _, advice := range []string{"demo-2 cannot write to its volume", "kubectl patch lsc demo"} {
+				if !tt.available && !strings.Contains(got.Message, advice) {
+					t.Errorf("%q lacks %q", got.Message, advice)
+				}
+			}
+		})
 	}
 }

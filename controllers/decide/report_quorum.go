@@ -41,6 +41,14 @@ func (rp report) shrinkingWaits() string {
 		leaver.Name, rp.facts.wantedSync(), rp.status.Primary, strings.Join(awaited, ", "))
 }
 
+// connectedForQuorum counts the connected replicas whose acknowledgements the primary's quorum takes. primary.Sync must be set.
+func connectedForQuorum(primary *instance.Status) (connected int) {
+	for _, r := range primary.Replicas {
+		connected += oneIf(r.State == instance.FeedOnline && slices.Contains(primary.Sync.Instances, r.InstanceID))
+	}
+	return connected
+}
+
 // quorumSatisfied returns the condition QuorumSatisfied: whether acknowledged writes are on as many replicas as the spec asks for.
 func (rp report) quorumSatisfied() metav1.Condition {
 	const kind = v1alpha1.ConditionQuorumSatisfied
@@ -68,10 +76,7 @@ func (rp report) quorumSatisfied() metav1.Condition {
 			"%s does not wait for replicas: it still replicates from a server outside the cluster, or its version has no quorum mode",
 			rp.status.Primary)
 	}
-	linked := 0
-	for _, r := range rp.primary.View.Status.Replicas {
-		linked += oneIf(r.State == instance.FeedOnline && slices.Contains(in.Instances, r.InstanceID))
-	}
+	linked := connectedForQuorum(rp.primary.View.Status)
 	switch asked := rp.cluster.Spec.Durability.MinSyncReplicas; {
 	case in.Replicas > 0 && linked < in.Replicas:
 		return condition(kind, false, v1alpha1.ReasonTooFewReplicas,

@@ -13,7 +13,7 @@ import (
 func (wd wording) wayOutOfRefusal() string {
 	switch {
 	case wd.facts.lacksQuorum():
-		return wd.absentReplicas() + ". To accept writes without replicas, and give up what spec.durability promises: " + wd.asyncCommand()
+		return wd.wayWithoutQuorum()
 	case !wd.facts.diskFails() || !wd.facts.isBlocked():
 		return ""
 	case wd.primary.View.Status.DiskIsShutDown() && wd.primary.Claim.HasVolume():
@@ -27,6 +27,11 @@ func (wd wording) wayOutOfRefusal() string {
 		}
 	}
 	return way
+}
+
+// wayWithoutQuorum continues the message of a primary whose writes too few replicas acknowledge.
+func (wd wording) wayWithoutQuorum() string {
+	return wd.absentReplicas() + ". To accept writes without replicas, and give up what spec.durability promises: " + wd.asyncCommand()
 }
 
 // absentReplicas names the voters for which a primary without a quorum waits.
