@@ -44,7 +44,7 @@ func (ds dataSource) bestCopy(choice *Choice) copyVerdict {
 		return restoreAllDataLost
 	case ds.facts.keepsQuorum() && !ds.facts.lossAccepted(ds.facts.oldPrimary()):
 		return useVolume // mayLose has shown that the choice has every acknowledged write
-	case !ds.holdsOwnData(m):
+	case !ds.mayHoldOwnData(m):
 		return useVolume // a person has put foreign data on the volume, which the archive must not displace
 	case ds.foundStale(m):
 		return restoreAlreadyDecided
@@ -107,6 +107,22 @@ func (ds dataSource) holdsOwnData(m Member) bool {
 	_, known := ds.sharedOffset(st.History.ReplicationID, *st.Offset)
 	markedAsOwn := st.ClusterUID != "" && st.ClusterUID == string(ds.cluster.UID)
 	return known || ds.heldOffset(m) > 0 || markedAsOwn
+}
+
+// mayHoldOwnData also counts data whose owner only the archive can show. A tool that restores the resource gives it a new UID, and
+// a status that may be older than the volumes' history. The cluster's own volumes then look like another cluster's. The restore job
+// tells the two apart, because it restores only an archive that continues the volume's history.
+func (ds dataSource) mayHoldOwnData(m Member) bool {
+	if ds.holdsOwnData(m) {
+		return true
+	}
+	st, end := m.View.Status, ds.obs.Archive.Position
+	canBeCompared := st != nil && st.Offset != nil && st.Copy != nil
+	_, statusIsCurrent := ds.sharedOffset(end.ID, end.Offset)
+	if !canBeCompared || statusIsCurrent || ds.facts.firstElection() {
+		return false
+	}
+	return st.ClusterUID != "" && !differ(st.ClusterUID, ds.facts.provenUID())
 }
 
 // archiveEndFor is the position that an instance has to reach to have all writes of the archive. An AOF does not sync heartbeats, so
@@ -195,6 +211,7 @@ func (ds dataSource) withoutSuperseded(members []Member) []Member {
 			return true
 		}
 		lostComparison := ds.status.Recovery.StaleHistory != "" && ds.foundStale(m) && m.Name != restored.Name
-		return ds.facts.isUp(m) && ds.holdsOwnData(m) && (lostComparison || ds.heldOffset(m) < ds.heldOffset(restored))
+		hasLess := ds.holdsOwnData(m) && ds.heldOffset(m) < ds.heldOffset(restored)
+		return ds.facts.isUp(m) && (hasLess || (lostComparison && ds.mayHoldOwnData(m)))
 	})
 }

@@ -148,6 +148,68 @@ func TestARestoreComparesAVolumeWithAnArchiveOfAnUnknownHistory(t *testing.T) {
 	}
 }
 
+// Under a new UID and an old status, the cluster's own volume counted as foreign data, and led although the archive had more.
+func TestARestoredResourceStillComparesItsVolumesWithTheArchive(t *testing.T) {
+	later := control.Position{ID: "J", Offset: 700}
+	giveVolume := func(s setting, i int, history, uid string, offset int64) {
+		st := s.startWith(i, history, offset).View.Status
+		st.ClusterUID, st.Copy = uid, &instance.CopyState{}
+	}
+	restoredResource := func() setting {
+		s := oneStaleVolumeLeft()
+		s.UID, s.Archive.Position = "restored", later
+		giveVolume(s, 2, "I", "first", 900)
+		return s
+	}
+	for _, tt := range []struct {
+		name            string
+		archiverReports bool
+		outcome         control.Outcome
+		primary         string
+	}{
+		{"the archive continues the volume", true, control.Restored, "demo-1"},
+		{"it does, and the archiver is silent", false, control.Restored, "demo-1"},
+		{"the volume is another cluster's", true, control.Empty, "demo-3"},
+		{"it is, and the archiver is silent", false, control.Empty, "demo-3"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := restoredResource()
+			if !tt.archiverReports {
+				s.Archive, s.Status.Failover.StartedAt = control.End{}, metav1.NewMicroTime(ago(archiverGrace))
+				s.Members[2].View.BootHeardAt = ago(archiverGrace)
+			}
+			s.take(t, StepRestore)
+			if r := s.Status.Recovery; r.StaleHistory != "I" || *r.StaleOffset != 900 {
+				t.Fatalf("the restore is told %+v", r)
+			}
+			result := control.Result{Outcome: tt.outcome}
+			if tt.outcome == control.Restored {
+				result.Position = later
+				s.startWith(0, later.ID, later.Offset)
+			}
+			s.Members[0].Pod.Seed = s.healingSeed(result)
+			s.take(t, StepCommit)
+			if s.Status.Primary != tt.primary {
+				t.Errorf("%s leads", s.Status.Primary)
+			}
+		})
+	}
+	t.Run("an archive that the status knows cannot continue the volume", func(t *testing.T) {
+		s := restoredResource()
+		s.Archive.Position.ID = "H"
+		s.take(t, StepCommit)
+	})
+	t.Run("only the compared volume sets its data aside", func(t *testing.T) {
+		s := restoredResource()
+		giveVolume(s, 0, "I", "first", 600)
+		giveVolume(s, 1, "I", "first", 600)
+		s.take(t, StepRestore)
+		if r := s.Status.Recovery; r.Instance != "demo-3" || !r.SetsAside {
+			t.Errorf("the restore is told %+v", r)
+		}
+	})
+}
+
 func TestWhenAllVolumesAreStaleOneSetsItsDataAside(t *testing.T) {
 	allStale := func() setting {
 		s := oneStaleVolumeLeft()

@@ -122,7 +122,7 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 	if choice != nil && !ds.losesAll(choice) {
 		stale, _ = ds.obs.Member(choice.Name)
 		step.StaleOffset = new(ds.heldOffset(stale))
-		if ds.facts.firstElection() || ds.archiveIsIncomparable(stale) {
+		if ds.facts.firstElection() || ds.archiveIsIncomparable(stale) || !ds.holdsOwnData(stale) {
 			step.Choice, step.StaleOffset = choice, new(choice.Offset) // the restore job has to compare the archive with the choice
 		}
 	}
@@ -151,7 +151,8 @@ func (ds dataSource) restoreStep(choice *Choice) (step Step, ok bool) {
 	}
 	archiveHasMore := ds.archiveLead(stale) > 0
 	step.SetsAside = (archiveHasMore || step.Choice != nil) && pick(func(m Member) bool {
-		isStale := ds.holdsOwnData(m) && ds.heldOffset(m) <= *step.StaleOffset
+		isOwnOrCompared := ds.holdsOwnData(m) || m.Name == stale.Name
+		isStale := isOwnOrCompared && ds.heldOffset(m) <= *step.StaleOffset
 		return ds.facts.isUp(m) && m.Claim.HasVolume() && isStale
 	})
 	if step.SetsAside {
