@@ -3,6 +3,9 @@ package shardset
 import (
 	"slices"
 	"testing"
+	"time"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
 func TestAShardWithSlotsIsNeverDeleted(t *testing.T) {
@@ -35,6 +38,18 @@ func TestTheClaimsOfAnEmptiedShardAreDiscardedOnlyIfItHasNoKeys(t *testing.T) {
 		tt.change(f)
 		if d := f.decide(); slices.Contains(d.Discard, "s-1") != tt.discards {
 			t.Errorf("%s: %s", name, actions(d))
+		}
+	}
+}
+
+// The source's status was from before the hand-over. A repair assigned it the rest of its slots, which deleted the only archived copy.
+func TestAnOutdatedStatusOfTheSourceDoesNotSkipTheWaitForTheBackup(t *testing.T) {
+	for archivedUntil, wantsAssignment := range map[int64]bool{5000: false, 5001: true} {
+		f := halves()
+		f.moving(Done, slots.Assigned, slots.Took)
+		f.change("s-0", func(c *Cluster) { c.ArchivedUntil = new(time.UnixMilli(archivedUntil)) })
+		if d := f.decide(); (d.State.Shards[1].Assigning != 0) != wantsAssignment {
+			t.Errorf("with the target's archive at %d, the source is %+v: %s", archivedUntil, d.State.Shards[1], d.Message)
 		}
 	}
 }

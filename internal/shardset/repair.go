@@ -120,7 +120,7 @@ func (s *situation) reassign(heard []*shard) {
 		switch {
 		case !h.report.BelowFloor && !h.handsOver() && !h.joins() && h.ledger.Held().Equal(h.Slots):
 			h.accept()
-		case !h.report.BelowFloor && h.handsOver() && behind != nil:
+		case !h.report.BelowFloor && behind != nil && (h.handsOver() || behind.tookUnseenFrom(h)):
 			s.say(WhyAssigning, "%s keeps its copy of %d slots until %s of %s has them", h.Name, surplus.Len(), behind.lacking(), behind.Name)
 		default:
 			h.Assigning, s.State.LastMove = id, id

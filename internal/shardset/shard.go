@@ -95,6 +95,13 @@ func (h *shard) handsOver() bool {
 	return len(h.ledger.Relinquished()) > 0
 }
 
+// tookUnseenFrom reports whether a shard has taken slots in a move that the source's status does not show yet. That status is then
+// outdated: the source has handed the slots over, and an assignment without them would delete their keys.
+func (h *shard) tookUnseenFrom(source *shard) bool {
+	last := h.ledger.Last
+	return last.Step == slots.Took && last.Peer == source.Name && last.Move > source.ledger.Last.Move
+}
+
 // pin reports whether every later primary of a shard will have its ledger or serve nothing, and sees to that if not.
 // A shard below its floor gets one that nobody reaches: an old volume could come back after its slots were given away.
 func (s *situation) pin(h *shard) bool {
