@@ -210,7 +210,9 @@ func (ds dataSource) withoutSuperseded(members []Member) []Member {
 		if ds.facts.excluded(m) && m.Name != restored.Name && m.Name != ds.facts.pardoned() {
 			return true
 		}
-		lostComparison := ds.status.Recovery.StaleHistory != "" && ds.foundStale(m) && m.Name != restored.Name
+		// The restore job has compared only one volume. Another one may have come back since, with more than the archive.
+		hasArchivedData := m.View.Status.Offset != nil && reaches(m.View.Status, ds.restoreOf(restored).Position)
+		lostComparison := ds.status.Recovery.StaleHistory != "" && ds.foundStale(m) && m.Name != restored.Name && !hasArchivedData
 		hasLess := ds.holdsOwnData(m) && ds.heldOffset(m) < ds.heldOffset(restored)
 		return ds.facts.isUp(m) && (hasLess || (lostComparison && ds.mayHoldOwnData(m)))
 	})

@@ -199,6 +199,16 @@ func TestARestoredResourceStillComparesItsVolumesWithTheArchive(t *testing.T) {
 		s.Archive.Position.ID = "H"
 		s.take(t, StepCommit)
 	})
+	t.Run("a volume that comes back with more than the archive wins", func(t *testing.T) {
+		s := restoredResource()
+		s.take(t, StepRestore)
+		s.startWith(0, later.ID, later.Offset).Pod.Seed = s.healingSeed(control.Result{Outcome: control.Restored, Position: later})
+		giveVolume(s, 1, later.ID, "first", later.Offset+50)
+		s.take(t, StepCommit)
+		if s.Status.Primary != "demo-2" {
+			t.Errorf("%s leads", s.Status.Primary)
+		}
+	})
 	t.Run("only the compared volume sets its data aside", func(t *testing.T) {
 		s := restoredResource()
 		giveVolume(s, 0, "I", "first", 600)

@@ -85,6 +85,21 @@ func TestStanding(t *testing.T) {
 	}
 }
 
+// etcd went back to the middle of a promotion. The primary then counted as the newest, although a crash had cost it its last writes.
+func TestAReplicaOfAnUnstoredHistoryWinsWithMoreData(t *testing.T) {
+	s := settingWith(allVolumesLost)
+	s.Spec.Backup = nil
+	s.Status.ReplicationID, s.Status.PreviousReplicationID, s.Status.PreviousValidThrough = "", "H", new(int64(900))
+	for i, offset := range []int64{950, 990, 920} {
+		s.startWith(i, "N", offset).View.Status.History = instance.History{ReplicationID: "N", SecondReplicationID: "H", SecondValidThrough: 900}
+	}
+	s.Members[0].View.Status.InstanceID = s.Status.Failover.FromInstanceID
+	s.take(t, StepCommit)
+	if s.Status.Primary != "demo-2" {
+		t.Errorf("%s leads", s.Status.Primary)
+	}
+}
+
 func TestACommittedPrimaryThatHasNotToldItsHistoryIsTheNewest(t *testing.T) {
 	ballot := testBallot
 	ballot.Lineage = Lineage{Previous: "H", PreviousThrough: 900, Primary: "id-demo-2"}

@@ -40,11 +40,28 @@ func (fs facts) statusIsOld() bool {
 func (fs facts) missedPromotion() bool {
 	old, stored := fs.oldPrimary(), lineageOf(fs.status)
 	forgotten := fs.status.Failover.Electing() && stored.ID == "" && stored.Previous == "" // by forgetLineage
-	return old.Name != "" && (forgotten || fs.statusIsOld() || slices.ContainsFunc(fs.obs.Members, func(m Member) bool {
+	missedCompletion := !fs.followsOrigin() && stored.isFollowedUnstored(fs.obs.Members)
+	return old.Name != "" && (forgotten || missedCompletion || fs.statusIsOld() || slices.ContainsFunc(fs.obs.Members, func(m Member) bool {
 		st := m.View.Status
 		return st != nil && st.Epoch > old.Epoch && !fs.followsOrigin() && stored.ID != "" &&
 			st.History.SecondReplicationID == stored.ID && !fs.ofAnotherCluster(st)
 	}))
+}
+
+// isFollowedUnstored reports whether a replica has the history of a primary whose ID the status lacks. No instance is told to follow
+// before that ID is stored, so the status is from a backup, and the primary need not have the most data.
+func (l Lineage) isFollowedUnstored(members []Member) bool {
+	for _, m := range members {
+		primary := m.View.Status
+		if primary == nil || l.standingOf(primary.InstanceID, primary.History, 0) != StandingNewest {
+			continue
+		}
+		return slices.ContainsFunc(members, func(other Member) bool {
+			st := other.View.Status
+			return st != nil && st.InstanceID != primary.InstanceID && st.History.ReplicationID == primary.History.ReplicationID
+		})
+	}
+	return false
 }
 
 // forgetLineage stores with an election that the history in the status is not the one to continue. The signs of that
