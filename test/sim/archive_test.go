@@ -33,6 +33,9 @@ func (a *archiver) upload() {
 	if a.down || !s.linked() && !s.canWrite() || s.loading || int64(s.machine.RoleEpoch()) != w.api.cluster.Status.Epoch {
 		return
 	}
+	if w.api.cluster.AwaitsFirstSlots() {
+		return // the backup controller starts no archiver yet
+	}
 	own := s.node.AsCopy(false)
 	info := &upstream.Info{ID: own.ID, Offset: own.Offset, Ancestors: own.Ancestors, Epoch: s.machine.RoleEpoch()}
 	t := &archive.Timeline{Generation: int64(len(a.catalog.Timelines)), Epoch: info.Epoch, ID: info.ID, Start: info.Offset}

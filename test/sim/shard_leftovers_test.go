@@ -30,11 +30,15 @@ func (set *shardSet) scatterLeftovers() {
 		case kind == 2 && set.adopts:
 			set.leave(name, true)
 			set.claims = append(set.claims, shardset.FoundClaim{Name: name + "-1-data", Cluster: name, Set: "big"})
-		case kind == 2 && n >= 4: // a new set would rightly go on with it
+		case kind == 2 && n >= 4 && set.hasRoomForFounders():
 			set.leave(name, true)
 		}
 	}
 }
+
+// hasRoomForFounders reports whether the first shards find names below big-4 without leftovers. A set that has assigned nothing yet
+// would rightly go on with the volume of a shard that it finds.
+func (set *shardSet) hasRoomForFounders() bool { return len(set.seeds)+set.spec.Shards <= 4 }
 
 // leave fills the volume on which a cluster of this name will start: with all keys, and perhaps a ledger of another set.
 func (set *shardSet) leave(name string, sharded bool) {

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -57,7 +58,24 @@ func (set *shardSet) restorableTimes() (times []int64) {
 			founded = max(founded, e.time)
 		}
 	}
+	if !set.lostRecords {
+		founded = max(founded, set.lastFounding())
+	}
 	return slices.DeleteFunc(times, func(t int64) bool { return t <= founded })
+}
+
+// lastFounding is the time of the last assignment with which a shard's data begins. A founder that loses its volumes before its
+// first pin has no archive yet, and gets its slots again in a later move than the first.
+func (set *shardSet) lastFounding() (at int64) {
+	for _, writes := range set.cutAt(math.MaxInt64) {
+		if len(writes) == 0 {
+			continue
+		}
+		if first := set.entries[writes[0]]; first.ledger != nil && len(first.ledger.Held()) > 0 {
+			at = max(at, first.time)
+		}
+	}
+	return at
 }
 
 func (set *shardSet) acknowledgedBefore(key int, until int64) []int {

@@ -254,6 +254,18 @@ func TestShardsKeepTheirInvariants(t *testing.T) {
 	}
 }
 
+func TestShardHistoriesThatOnceLostData(t *testing.T) {
+	for seed, story := range map[uint64]string{
+		193:  "a restored resource takes its own volumes for foreign data, beside an archive that has more",
+		819:  "an outdated status of a move's source begins a repair",
+		3065: "etcd goes back to the middle of a promotion, and the replica has more than the primary",
+	} {
+		if set := shardHistory(seed); set.broken != "" {
+			t.Errorf("seed %d, in which %s: %s\n%s", seed, story, set.broken, set.told())
+		}
+	}
+}
+
 func TestASeedAlwaysTellsTheSameStoryOfShards(t *testing.T) {
 	if !slices.Equal(shardHistory(3).transcript, shardHistory(3).transcript) {
 		t.Error("two runs of one seed differ: something in the simulation does not follow from the seed")
