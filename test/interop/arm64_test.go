@@ -36,6 +36,19 @@ func emulatedServer(t *testing.T) string {
 	return script
 }
 
+// advancesTo waits for an offset, for as long as the server gets closer. The load runs at a native primary's speed, so an emulated
+// replica may be minutes behind.
+func (n *node) advancesTo(offset int64) {
+	n.t.Helper()
+	for at := n.number("master_repl_offset"); at < offset; {
+		before := at
+		n.until("a higher offset", func() (bool, string) {
+			at = n.number("master_repl_offset")
+			return at > before, fmt.Sprint(at, " of ", offset)
+		})
+	}
+}
+
 func bothWays(t *testing.T, test func(t *testing.T, from, to string)) {
 	emulatedServer(t) // to skip before anything is started
 	t.Run("from arm64", func(t *testing.T) { test(t, arm64, lockstep) })

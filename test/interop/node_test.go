@@ -187,6 +187,9 @@ func (n *node) handOverTo(replica *node) {
 // caughtUp waits until n has applied everything that the primary has written.
 func (n *node) caughtUp(primary *node) {
 	n.t.Helper()
+	if n.kind == arm64 {
+		n.advancesTo(primary.number("master_repl_offset"))
+	}
 	n.until("the offset of "+primary.kind, func() (bool, string) {
 		a, b := primary.info("master_repl_offset"), n.info("master_repl_offset")
 		return a == b, b + " of " + a
