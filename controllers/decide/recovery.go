@@ -84,6 +84,13 @@ func (ds dataSource) restoreIsLoaded(m Member) bool {
 	return !displaced || *m.View.Status.Offset >= r.Position.Offset
 }
 
+// hasOutlivedRestore reports whether the cluster has gone on from an instance's restore, as it has if the status is from a backup of
+// etcd. The archive has gone on too, so that restore's result says nothing about which copy has more now.
+func (ds dataSource) hasOutlivedRestore(m Member) bool {
+	isOver := ds.hasRestored(m) && ds.restoreIsLoaded(m)
+	return isOver && ds.facts.missedPromotion() && m.View.Status.History.ReplicationID != ds.restoreOf(m).Position.ID
+}
+
 // lacksRestored reports whether an instance is empty although the restore has reported data, either restored or kept on the volume.
 // That is normal for a moment, while the instance's last status is still from the previous pod.
 func lacksRestored(m Member, r *control.Result) bool {

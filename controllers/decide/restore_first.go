@@ -34,6 +34,13 @@ func (el election) withRecovery(step Step) Step {
 			return restore
 		}
 	}
+	if wantsRestore && hasTarget && el.source.hasOutlivedRestore(el.obs.Members[i]) {
+		restore, ok := el.source.restoreStep(step.Choice)
+		comparesOtherHistory := restore.Choice != nil && restore.Choice.History != el.status.Recovery.StaleHistory
+		if ok && comparesOtherHistory {
+			return restore
+		}
+	}
 	if !hasTarget || el.source.restoreIsLoaded(el.obs.Members[i]) {
 		return step
 	}

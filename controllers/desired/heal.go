@@ -35,7 +35,7 @@ func archiveToHealFrom(c *v1alpha1.LockstepCluster, epoch int64) *v1alpha1.Archi
 }
 
 // HealingSeed is the value of v1alpha1.AnnotationSeed for an instance that is to restore the cluster's own archive
-// now; empty for any other. It changes with each loss, and with the way to the store.
+// now; empty for any other. It changes with each loss, with the way to the store, and with the history that the restore compares.
 func HealingSeed(c *v1alpha1.LockstepCluster, instance string) string {
 	r := c.Status.Recovery
 	if r == nil || r.Phase != v1alpha1.RecoveryRestoring || r.Instance != instance || !Heals(c, r.Epoch) {
@@ -43,7 +43,7 @@ func HealingSeed(c *v1alpha1.LockstepCluster, instance string) string {
 	}
 	from := archiveToHealFrom(c, r.Epoch)
 	access, _ := json.Marshal(from.StoreAccess) // strings always encode
-	return fmt.Sprintf("%s%d-%s", healingPrefix, r.Epoch, hash(string(from.Source)+string(access)))
+	return fmt.Sprintf("%s%d-%s", healingPrefix, r.Epoch, hash(string(from.Source)+string(access)+r.StaleHistory))
 }
 
 // IsHealingSeed reports whether HealingSeed has made a value.

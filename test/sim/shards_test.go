@@ -259,6 +259,8 @@ func TestShardHistoriesThatOnceLostData(t *testing.T) {
 		193:  "a restored resource takes its own volumes for foreign data, beside an archive that has more",
 		819:  "an outdated status of a move's source begins a repair",
 		3065: "etcd goes back to the middle of a promotion, and the replica has more than the primary",
+		6964: "etcd goes back to the middle of a restore, and an empty instance has to restore again",
+		7559: "etcd goes back to the middle of a restore, and the same instance has to restore again",
 	} {
 		if set := shardHistory(seed); set.broken != "" {
 			t.Errorf("seed %d, in which %s: %s\n%s", seed, story, set.broken, set.told())
