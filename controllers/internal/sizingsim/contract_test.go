@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +13,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
@@ -220,6 +223,13 @@ var apiClauses = map[string]func(tenant){
 	},
 }
 
+// clausesOfAutoscaling need what Kubernetes 1.30 lacks: generations of pods, their resize, and a claim's request that falls.
+var clausesOfAutoscaling = []string{
+	"the answer has what admission has filled in",
+	"a resize is charged its difference, and begins a generation",
+	"only a bound claim grows, and its request never falls to its capacity",
+}
+
 func simulatedTenant(t *testing.T, w *world) tenant {
 	n := tenant{Client: apiServer{world: w}, t: t, namespace: "default"}
 	n.fixedClass = func(*corev1.PersistentVolumeClaim) { w.storage.expansion = expandsNever }
@@ -302,8 +312,16 @@ func TestContractOfTheRealAPIServer(t *testing.T) {
 		ObjectMeta:  metav1.ObjectMeta{Name: className, Annotations: isDefault},
 		Provisioner: "disks.example.com", AllowVolumeExpansion: new(true),
 	})
+	served, err := discovery.NewDiscoveryClientForConfigOrDie(server.Config).ServerVersion()
+	admin.expect(accepted, err)
+	predatesAutoscaling := version.MustParseGeneric(served.GitVersion).LessThan(version.MajorMinor(1, 33))
 	for name, clause := range apiClauses {
-		t.Run(name, func(t *testing.T) { clause(realTenant(t, server.Client)) })
+		t.Run(name, func(t *testing.T) {
+			if predatesAutoscaling && slices.Contains(clausesOfAutoscaling, name) {
+				t.Skipf("autoscaling needs Kubernetes 1.33, and this is %s", served.GitVersion)
+			}
+			clause(realTenant(t, server.Client))
+		})
 	}
 }
 
