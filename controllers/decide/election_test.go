@@ -90,8 +90,9 @@ func TestAReplicaOfAnUnstoredHistoryWinsWithMoreData(t *testing.T) {
 	s := settingWith(allVolumesLost)
 	s.Spec.Backup = nil
 	s.Status.ReplicationID, s.Status.PreviousReplicationID, s.Status.PreviousValidThrough = "", "H", new(int64(900))
+	unstored := instance.History{ReplicationID: "N", SecondReplicationID: "H", SecondValidThrough: 900}
 	for i, offset := range []int64{950, 990, 920} {
-		s.startWith(i, "N", offset).View.Status.History = instance.History{ReplicationID: "N", SecondReplicationID: "H", SecondValidThrough: 900}
+		s.startWith(i, "N", offset).View.Status.History = unstored
 	}
 	s.Members[0].View.Status.InstanceID = s.Status.Failover.FromInstanceID
 	s.take(t, StepCommit)
