@@ -53,8 +53,9 @@ func TestWhichSkipsAreAllowed(t *testing.T) {
 
 func TestAFailedStageStopsNoOtherAndIsRemembered(t *testing.T) {
 	t.Chdir(t.TempDir())
-	judge(t, "", false, false, "fail", "pass")
-	if text, passed := judge(t, "", true, false, "skip"); passed || !strings.Contains(text, "FAILED\n      p T\n  make pass") {
+	judge(t, "the cause", false, false, "fail", "pass")
+	const want = "FAILED\n      p T\n          a_test.go:1: the cause\n  make pass"
+	if text, passed := judge(t, "", true, false, "skip"); passed || !strings.Contains(text, want) {
 		t.Errorf("passed: %v\n%s", passed, text)
 	}
 }

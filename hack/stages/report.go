@@ -19,6 +19,8 @@ const (
 	notApplicable = "not applicable"
 	// examples is how many tests are named for each reason.
 	examples = 3
+	// quotedLines is how much of a failed test's log is repeated. The beginning has the cause, and the end what the cleanup has seen.
+	quotedLines = 12
 )
 
 var (
@@ -26,15 +28,21 @@ var (
 	namedTarget = regexp.MustCompile("(?:run|:) `?make ([a-z0-9-]+)")
 )
 
+// failure is a test that has failed. In the output of its stage, its log lies among those of the tests that ran beside it.
+type failure struct {
+	test string
+	log  []string
+}
+
 type report struct {
 	stages  []stage
-	failed  map[string][]string // tests by target
-	ran     map[string]bool     // by test
-	skipped map[string]string   // reasons by test
+	failed  map[string][]failure // by target
+	ran     map[string]bool      // by test
+	skipped map[string]string    // reasons by test
 }
 
 func newReport(stages []stage) (*report, error) {
-	r := &report{stages: stages, failed: map[string][]string{}, ran: map[string]bool{}, skipped: map[string]string{}}
+	r := &report{stages: stages, failed: map[string][]failure{}, ran: map[string]bool{}, skipped: map[string]string{}}
 	for _, s := range stages {
 		events, err := os.ReadFile(s.events())
 		if err != nil {
@@ -46,7 +54,7 @@ func newReport(stages []stage) (*report, error) {
 }
 
 func (r *report) read(target string, events []byte) {
-	lastLogged := map[string]string{}
+	lastLogged, logs := map[string]string{}, map[string][]string{}
 	for line := range bytes.Lines(events) {
 		var e struct{ Action, Package, Test, Output string }
 		if json.Unmarshal(line, &e) != nil || e.Test == "" { // the go command's own messages, or a package's
@@ -58,10 +66,13 @@ func (r *report) read(target string, events []byte) {
 			if m := logLine.FindStringSubmatch(e.Output); m != nil {
 				lastLogged[test] = m[1]
 			}
+			if strings.HasPrefix(e.Output, "  ") && len(logs[test]) < quotedLines {
+				logs[test] = append(logs[test], strings.TrimSpace(e.Output))
+			}
 		case "skip":
 			r.skipped[test] = cmp.Or(lastLogged[test], "no reason was given")
 		case "fail":
-			r.failed[target], r.ran[test] = append(r.failed[target], test), true
+			r.failed[target], r.ran[test] = append(r.failed[target], failure{test, logs[test]}), true
 		case "pass":
 			r.ran[test] = true
 		}
@@ -115,8 +126,11 @@ func (r *report) summary(noSkips bool) (text string, passed bool) {
 			outcome += ", begun beside the stages above"
 		}
 		fmt.Fprintf(&b, "  make %-20s %8v  %s\n", s.Target, s.Took, outcome)
-		for _, test := range r.failed[s.Target] {
-			fmt.Fprintf(&b, "      %s\n", test)
+		for _, failed := range r.failed[s.Target] {
+			fmt.Fprintf(&b, "      %s\n", failed.test)
+			for _, line := range failed.log {
+				fmt.Fprintf(&b, "          %.300s\n", line)
+			}
 		}
 		total += s.Took
 	}
