@@ -23,7 +23,7 @@ var errNoSlots = errors.New("the connection to the instance cannot carry request
 func (r *Reconciler) addSets(mgr ctrl.Manager, backups *backup.Controller) error {
 	controller := &sets.Controller{
 		Client: r.Client, Live: r.Live, Fleet: shardFleet{r}, Events: r.Events, Metrics: r.Metrics.sets,
-		Backups: backups, Of: scope.Of, Installation: r.Installation, Namespaces: r.Namespaces, Now: r.Now,
+		Backups: backups, Of: scope.Of, Installation: r.Installation, Namespaces: r.Namespaces, RoutingDelay: r.RoutingDelay, Now: r.Now,
 	}
 	r.Fleet.slotsChanged = controller.Trigger
 	r.Fleet.changed = func(cluster types.NamespacedName) {

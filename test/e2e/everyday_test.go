@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -11,7 +10,7 @@ import (
 )
 
 // Backups, shards and autoscaling each have a long run of their own. CI takes the ordinary path through each of them.
-// These tests disturb no node and time nothing, so they run side by side.
+// These tests disturb no node, and those that depend on no timer run side by side.
 
 func TestARestoreHasWhatWasWrittenBeforeAndAfterTheBaseBackup(t *testing.T) {
 	t.Parallel()
@@ -36,16 +35,14 @@ func TestARestoreHasWhatWasWrittenBeforeAndAfterTheBaseBackup(t *testing.T) {
 	data.mustBeIn(restored)
 }
 
+// This test runs alone. Commands succeed only while kube-proxy keeps within the routing delay, and a hand-over within its 500 ms.
 func TestAShardIsAddedUnderLoad(t *testing.T) {
-	t.Parallel()
 	s := newShardSet(t, "third-shard")
 	load := s.startLoad()
 	s.scale(3)
 	s.waitReady()
 	load.Verify()
-	if failures := load.Failures(); len(failures) > 0 {
-		t.Errorf("commands have failed:\n%v", errors.Join(failures[:min(len(failures), 10)]...))
-	}
+	mustHaveNoFailures(t, load)
 	s.mustHaveRestingKeys()
 	for _, shard := range s.get().Status.Shards {
 		c := s.shard(shard.Name)

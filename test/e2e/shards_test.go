@@ -177,8 +177,28 @@ func TestShardsScaleWithoutAFailedCommand(t *testing.T) {
 		t.Logf("%d shards after %v", shards, time.Since(began).Round(time.Second))
 	}
 	s.verify(load)
+	mustHaveNoFailures(t, load)
+}
+
+// Until kube-proxy has caught up, a new shard's Service leads nowhere, or to the primary that the set has just replaced.
+func TestShardsAreAddedBehindSlowServices(t *testing.T) {
+	skipWithoutShards(t)
+	s := newShardSet(t, "slow-services")
+	load := s.startLoad()
+	tool(t, "proxy-sync", gkeProxySync.String())
+	t.Cleanup(func() { tool(t, "proxy-sync", "default") })
+	for _, shards := range []int{3, 4} {
+		s.scale(shards)
+		s.waitReady()
+	}
+	load.Verify()
+	mustHaveNoFailures(t, load)
+}
+
+func mustHaveNoFailures(t *testing.T, load *shardload.Load) {
+	t.Helper()
 	if failures := load.Failures(); len(failures) > 0 {
-		t.Errorf("commands have failed:\n%v", errors.Join(failures[:min(len(failures), 10)]...))
+		t.Errorf("%d commands have failed:\n%v", len(failures), errors.Join(failures[:min(len(failures), 10)]...))
 	}
 }
 

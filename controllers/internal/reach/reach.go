@@ -37,6 +37,8 @@ type Verdict struct {
 	NeedsPerson bool
 	// Settling: the address exists, but is too new to rely on.
 	Settling string
+	// Unrouted: the primary is so new that the Service may still lead nowhere, or to the previous primary.
+	Unrouted string
 
 	certificate *x509.Certificate // nil without TLS
 }
@@ -55,6 +57,8 @@ func hostOf(address string) string {
 type Checker struct {
 	Cached client.Reader // for Services
 	Live   client.Reader // for Secrets
+	// RoutingDelay is how long nodes may take to follow a change of a Service. Nothing reports when they have.
+	RoutingDelay time.Duration
 
 	shards map[types.UID]*known
 }
@@ -80,6 +84,9 @@ func (c *Checker) Check(ctx context.Context, set *v1alpha1.LockstepShardSet, sha
 	v := c.checkCertificate(ctx, set, shard, now)
 	if v.Unreachable == "" && set.Spec.Announce != "" {
 		v.Unreachable, v.Settling = c.checkService(ctx, set, shard, now)
+	}
+	if last := shard.Status.LastFailover; last != nil && now.Sub(last.CompletedAt.Time) < c.RoutingDelay {
+		v.Unrouted = fmt.Sprintf("has a new primary, which its Service may need up to %v to route to", c.RoutingDelay)
 	}
 	return v
 }

@@ -62,7 +62,8 @@ type Controller struct {
 	Of func(*v1alpha1.LockstepCluster) client.ListOption
 	// Installation names this installation of the operator; empty when there is only one.
 	Installation string
-	Namespaces   []string // that the caches hold; empty: all
+	Namespaces   []string      // that the caches hold; empty: all
+	RoutingDelay time.Duration // see reach.Checker
 	Now          func() time.Time
 
 	queue    atomic.Pointer[queue] // nil until this operator leads
@@ -154,7 +155,7 @@ func (r *Controller) remember(set *v1alpha1.LockstepShardSet) *memory {
 	m, ok := known.(*memory)
 	if !ok || m.written.UID != set.UID {
 		m = &memory{written: set, applied: owned.Applied{}, checked: map[string]checked{}, switched: map[string]switchover{}}
-		m.reach = reach.Checker{Cached: r.Client, Live: r.Live}
+		m.reach = reach.Checker{Cached: r.Client, Live: r.Live, RoutingDelay: r.RoutingDelay}
 		r.memories.Store(client.ObjectKeyFromObject(set), m)
 	}
 	if order, err := resourceversion.CompareResourceVersion(set.ResourceVersion, m.written.ResourceVersion); err != nil || order >= 0 {

@@ -169,6 +169,21 @@ func TestAnInstanceThatIsDownStillHasToGetTheKeysOfAMove(t *testing.T) {
 	}
 }
 
+func TestAShardTakesNoSlotsUntilItsServiceHasFollowedItsPrimary(t *testing.T) {
+	p, promoted := testPass(t, "abc"), time.Now()
+	p.RoutingDelay = 15 * time.Second
+	p.memories.Clear()
+	p.memory = p.remember(p.set)
+	s := p.oldest()
+	s.Status.LastFailover = &v1alpha1.FailoverReport{Reason: v1alpha1.FailoverBootstrap, CompletedAt: metav1.NewMicroTime(promoted)}
+	for age, waits := range map[time.Duration]bool{0: true, p.RoutingDelay - time.Millisecond: true, p.RoutingDelay: false} {
+		s.address = p.memory.reach.Check(t.Context(), p.set, s.LockstepCluster, promoted.Add(age))
+		if why := p.describe(s).Unreachable; (why != "") != waits {
+			t.Errorf("%v after the promotion, a move waits for %q; want a wait: %v", age, why, waits)
+		}
+	}
+}
+
 func TestWhichClaimsGoWithAShard(t *testing.T) {
 	for name, c := range map[string]struct {
 		policy                 v1alpha1.ClaimPolicy
