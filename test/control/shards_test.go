@@ -82,9 +82,7 @@ func TestASetScalesOutAndInWithTLSAndRestrictedUsers(t *testing.T) {
 	s.balanced()
 	s.mustConsistOf("big-0", "big-1")
 	load.Verify()
-	if failures := load.Failures(); len(failures) > 0 {
-		t.Errorf("%d commands failed, first %v", len(failures), failures[0])
-	}
+	load.MustHaveNoFailures()
 }
 
 // OT-CONTAINER-KIT/redis-operator#1164

@@ -42,7 +42,7 @@ func TestAShardIsAddedUnderLoad(t *testing.T) {
 	s.scale(3)
 	s.waitReady()
 	load.Verify()
-	mustHaveNoFailures(t, load)
+	load.MustHaveNoFailures()
 	s.mustHaveRestingKeys()
 	for _, shard := range s.get().Status.Shards {
 		c := s.shard(shard.Name)

@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -177,7 +176,7 @@ func TestShardsScaleWithoutAFailedCommand(t *testing.T) {
 		t.Logf("%d shards after %v", shards, time.Since(began).Round(time.Second))
 	}
 	s.verify(load)
-	mustHaveNoFailures(t, load)
+	load.MustHaveNoFailures()
 }
 
 // Until kube-proxy has caught up, a new shard's Service leads nowhere, or to the primary that the set has just replaced.
@@ -192,14 +191,7 @@ func TestShardsAreAddedBehindSlowServices(t *testing.T) {
 		s.waitReady()
 	}
 	load.Verify()
-	mustHaveNoFailures(t, load)
-}
-
-func mustHaveNoFailures(t *testing.T, load *shardload.Load) {
-	t.Helper()
-	if failures := load.Failures(); len(failures) > 0 {
-		t.Errorf("%d commands have failed:\n%v", len(failures), errors.Join(failures[:min(len(failures), 10)]...))
-	}
+	load.MustHaveNoFailures()
 }
 
 func TestShardsLoseNoWriteWhoeverIsKilledInWhicheverPhase(t *testing.T) {

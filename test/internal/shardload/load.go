@@ -111,6 +111,14 @@ func (l *Load) Failures() []error {
 	return slices.Clone(l.failures)
 }
 
+// MustHaveNoFailures fails the test if the application has seen an error.
+func (l *Load) MustHaveNoFailures() {
+	l.t.Helper()
+	if failures := l.Failures(); len(failures) > 0 {
+		l.t.Errorf("%d commands have failed:\n%v", len(failures), errors.Join(failures[:min(len(failures), 10)]...))
+	}
+}
+
 func (l *Load) succeeded(cmd redis.Cmder) bool {
 	if cmd.Err() == nil {
 		return true
