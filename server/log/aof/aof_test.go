@@ -413,6 +413,10 @@ func FuzzReplay(f *testing.F) {
 	fr := frame{offset: h.Offset, length: int64(len(c)), sum: crc32.Update(7, castagnoli, c)}
 	f.Add(append(appendFrame(appendHeading(nil, h), fr, 7), c...))
 	f.Add([]byte("*1\r\n$9223372036854775807\r\nPING\r\n"))
+	f.Add([]byte("*1\r\n$9999999\r\nPING\r\n"))
+	// Damage for which the file is read again.
+	f.Add([]byte("0"))
+	f.Add([]byte("#*2\r\n0"))
 	f.Fuzz(func(t *testing.T, content []byte) {
 		costcheck.Proportional(t, len(content), func() {
 			m := newMemFS(rand.New(rand.NewPCG(1, 1)))

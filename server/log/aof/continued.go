@@ -95,7 +95,8 @@ func (r *replay) examineSequel(of span) (s sequel, err error) {
 		return s, err
 	}
 	defer f.Close()
-	scan := &replay{path: r.path, in: bufio.NewReaderSize(f, 1<<20), at: of.from, salt: r.salt}
+	r.in.Reset(f) // the replay reads nothing past the damage without opening the file again
+	scan := &replay{path: r.path, in: r.in, at: of.from, salt: r.salt}
 	if s, err = scan.sequel(of.to); err != nil {
 		return s, err
 	}

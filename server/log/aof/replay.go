@@ -323,6 +323,8 @@ func (r *replay) read(n int64) ([]byte, error) {
 		if first, err = r.read(n / growth); err != nil {
 			return nil, err
 		}
+	} else if _, err := r.in.Peek(min(int(n/growth), r.in.Size())); err != nil {
+		return nil, err
 	}
 	p := make([]byte, n)
 	if _, err := io.ReadFull(r.in, p[copy(p, first):]); err != nil {

@@ -60,10 +60,9 @@ func TestWritesThatAreMissingBeforeTheLastTailAreDamage(t *testing.T) {
 	}
 }
 
-// The rest of a damaged file is searched in windows of 1 MiB. The only line that shows the damaged bytes to have been
+// The rest of a damaged file is searched in windows. The only line that shows the damaged bytes to have been
 // synced may lie across the edge of a window.
 func TestProofOfASyncIsFoundAcrossTheEdgeOfAWindow(t *testing.T) {
-	const window = 1 << 20
 	w := written(t, set("a", "needle"))
 	path := w.path(w.tailName(1))
 	whole, err := os.ReadFile(path)
@@ -73,7 +72,7 @@ func TestProofOfASyncIsFoundAcrossTheEdgeOfAWindow(t *testing.T) {
 	frame, seal := bytes.Index(whole, []byte(frameMark)), bytes.Index(whole, []byte(sealMark))
 	for _, beforeEdge := range []int{0, 1, len(sealMark), len(whole) - seal - 1} {
 		edit(t, path, func([]byte) []byte {
-			damaged := make([]byte, frame+window-beforeEdge)
+			damaged := make([]byte, frame+restWindow-beforeEdge)
 			copy(damaged, whole[:frame])
 			return append(damaged, whole[seal:]...)
 		})

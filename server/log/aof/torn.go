@@ -61,6 +61,9 @@ type remainder struct {
 	selects bool  // a SELECT is there, with which another server would begin
 }
 
+// restWindow is how many bytes examineRest holds at a time, in addition to the buffer of the replay.
+const restWindow = 256 << 10
+
 // examineRest reads the present file from a byte on.
 func (r *replay) examineRest(from int64) (remainder, error) {
 	f, err := openAt(r.files, r.path, from)
@@ -69,7 +72,7 @@ func (r *replay) examineRest(from int64) (remainder, error) {
 	}
 	defer f.Close()
 	rest := remainder{size: from, safe: -1}
-	window := make([]byte, 0, 1<<20)
+	window := make([]byte, 0, restWindow)
 	for {
 		n, err := io.ReadFull(f, window[len(window):cap(window)])
 		window = window[:len(window)+n]
