@@ -69,7 +69,8 @@ type Options struct {
 	// seconds.
 	PasswordsEvery time.Duration
 	// RoutingDelay is for how long a Service may still lead clients to an instance that it no longer lists, up to
-	// instance.LongestRoutingDelay. Below instance.LeastRoutingDelay, that holds.
+	// instance.LongestRoutingDelay. Servers assume at least instance.LeastRoutingDelay. No slots move to a shard
+	// whose primary is younger than RoutingDelay.
 	RoutingDelay time.Duration
 	// Workers is how many clusters are reconciled at the same time.
 	Workers int

@@ -105,6 +105,7 @@ resources:
     memory: 512Mi
 
 # -- How long instances serve clients that a Service still sends to them after a switchover or the deletion of a pod,
+# and how long slots wait before they move to a shard with a new primary,
 # from 3s to 30s. Empty means 15s, which covers a kube-proxy that waits 10 s, as on GKE.
 routingDelay: ""
 

@@ -84,7 +84,8 @@ func parseFlags(args []string, getenv func(string) string, stderr io.Writer) (fl
 	set.IntVar(&f.workers, "workers", 64, "how many clusters to work on at the same time")
 	set.DurationVar(&f.secretsEvery, "secret-poll-interval", 30*time.Second, "how often to read each cluster's Secrets for new passwords and client certificates")
 	set.DurationVar(&f.routingDelay, "routing-delay", 15*time.Second,
-		"how long instances serve clients that a Service still sends to them after a switchover or the deletion of a pod")
+		"how long instances serve clients that a Service still sends to them after a switchover or the deletion of a pod, "+
+			"and slots wait before they move to a shard with a new primary")
 	set.BoolVar(&f.version, "version", false, "print the version and end")
 	if err := set.Parse(args); err != nil {
 		return flags{}, err
