@@ -95,6 +95,6 @@ func (c *Core) pace(acked int64, now time.Duration) {
 func (c *Core) wakeAfterPatience(p *pacer, timer *link.Timer, now time.Duration) {
 	stopTimer(timer)
 	if p.active(now) {
-		*timer = c.host.After(pacerPatience, func() {})
+		*timer = c.host.After(p.patience(), func() {})
 	}
 }

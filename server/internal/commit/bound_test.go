@@ -137,3 +137,27 @@ func TestThePacerLeavesABurstWithinATenthOfTheBoundAlone(t *testing.T) {
 		}
 	}
 }
+
+// A replica that catches up from the disk acknowledges 64 KiB at a time. On a slow link the pacer took each gap for a standstill.
+func TestWritersKeepTheirShareBetweenRareAcknowledgements(t *testing.T) {
+	const piece, backlog, tick = 64 << 10, 64 << 20, 10 * time.Millisecond
+	for _, gap := range []time.Duration{100 * time.Millisecond, 450 * time.Millisecond, 800 * time.Millisecond} {
+		var p pacer
+		var written, acked int64
+		for now := gap; now < time.Minute; now += tick {
+			if now%gap == 0 {
+				acked += piece
+				p.advance(piece, backlog+written-acked, time.Minute, goalForHandover(time.Second/2), now)
+			}
+			if !p.isFull(backlog+written-acked, now) {
+				written += 4 << 10
+			}
+		}
+		if share := float64(written) / float64(acked); share < 0.2 || share > 0.3 {
+			t.Errorf("with an acknowledgement every %v, writers get %.2f of the replica's speed, want a quarter", gap, share)
+		}
+		if p.active(p.advancedAt + min(pacerPatience+gap, time.Second)) {
+			t.Errorf("with an acknowledgement every %v, writers wait too long for a replica that has stopped", gap)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import "time"
 type pacer struct {
 	window     int64         // how many bytes may be unreplicated; 0 while writers are not paced
 	advancedAt time.Duration // when the replicas last acknowledged more
+	gap        time.Duration // between the last two acknowledgements, up to lagGoal.longestGap
 }
 
 // lagGoal says how a pacer steers. A lag is the age of the oldest unreplicated write.
@@ -18,6 +19,9 @@ type lagGoal struct {
 	target time.Duration // paced writers keep the lag near this
 	least  int64         // the smallest window, in bytes
 	share  float64       // of the replicas' speed, for writers while the lag is at or above the target
+	// longestGap is how much time between acknowledgements may count as normal. A replica that is far behind gets the stream in large
+	// frames, and so acknowledges rarely on a slow link.
+	longestGap time.Duration
 }
 
 // goalUnder returns the goal for a loss bound. The target stays below the lease if the bound allows that, because
@@ -27,16 +31,19 @@ func goalUnder(bound, lease time.Duration) lagGoal {
 }
 
 const (
-	// pacerPatience is how long paced writers wait for the next acknowledgement. It covers a TCP retransmission.
+	// pacerPatience is how long paced writers wait for an acknowledgement that is due. It covers a TCP retransmission.
 	pacerPatience = 400 * time.Millisecond
 	// leastWindow is the smallest window under a loss bound. That window lets a few writes through in each round trip, however slow
 	// the replicas are.
 	leastWindow = 4 << 10
 )
 
+// patience is how long after an acknowledgement the replicas count as advancing.
+func (p *pacer) patience() time.Duration { return p.gap + pacerPatience }
+
 // active reports whether writers are being paced: there is a window, and the replicas have advanced recently.
 func (p *pacer) active(now time.Duration) bool {
-	return p.window > 0 && now-p.advancedAt < pacerPatience
+	return p.window > 0 && now-p.advancedAt < p.patience()
 }
 
 // isFull reports whether writers have to wait for an acknowledgement.
@@ -52,6 +59,9 @@ func (p *pacer) advance(acked, unreplicated int64, lag time.Duration, goal lagGo
 	limitsWriters := p.active(now) && unreplicated >= p.window/2
 	if !p.active(now) {
 		p.window = unreplicated + acked // start from what was in flight before this acknowledgement
+	}
+	if p.advancedAt > 0 {
+		p.gap = min(now-p.advancedAt, goal.longestGap)
 	}
 	p.advancedAt = now
 	switch {
