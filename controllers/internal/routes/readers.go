@@ -28,7 +28,11 @@ const lostLinkKept = 2 * time.Second
 
 // keeps reports whether to lead readers to a replica, which serves or does not at this moment.
 func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
-	if !m.View.Open() || m.Pod.Deleting || m.View.Status.Stopping {
+	if isTerminating(m) {
+		delete(r, m.Name)
+		return false
+	}
+	if !m.View.Open() {
 		return false
 	}
 	boot := m.View.Status.BootID
@@ -45,18 +49,36 @@ func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
 	return serves || now.Sub(last.lostAt) < lostLinkKept
 }
 
-// LeadReadersFrom points the read-only Service at the other replicas that have served until now, if there are any. It waits for
-// nothing, and the next Sync corrects a write that has failed.
-func (k Keeper) LeadReadersFrom(ctx context.Context, name string) {
-	var others []desired.Backend
+func isTerminating(m decide.Member) bool {
+	return m.Pod.Deleting || (m.View.Status != nil && m.View.Status.Stopping)
+}
+
+// readableBesides returns the replicas other than the successor that the read-only Service lists. Terminating replicas are the last
+// resort: they serve for the routing delay, and would stay in the Service until the end of the switchover anyway. The old primary
+// is no choice, because in mode Quorum it answers no read that might be stale.
+func (k Keeper) readableBesides(successor string) []desired.Backend {
+	var staying, terminating []desired.Backend
 	for _, m := range k.Obs.Members {
 		served := k.Memory.readable[m.Name]
 		hasServed := m.View.Open() && served.boot == m.View.Status.BootID && served.lostAt.IsZero()
-		if hasServed && m.Name != name && m.Name != k.Proxying() && !m.Pod.Deleting && m.View.Status.Role == instance.RoleReplica {
-			others = append(others, k.backend(m, false, true))
+		switch {
+		case !hasServed || m.Name == successor || m.Name == k.Proxying() || m.View.Status.Role != instance.RoleReplica:
+		case isTerminating(m):
+			terminating = append(terminating, k.backend(m, false, true))
+		default:
+			staying = append(staying, k.backend(m, false, true))
 		}
 	}
-	backends := desired.Route(others).ReadOnly
+	if len(staying) == 0 {
+		return desired.Route(terminating).ReadOnly
+	}
+	return desired.Route(staying).ReadOnly
+}
+
+// LeadReadersFrom points the read-only Service at the other replicas that have served until now, if there are any. It waits for
+// nothing, and the next Sync corrects a write that has failed.
+func (k Keeper) LeadReadersFrom(ctx context.Context, name string) {
+	backends := k.readableBesides(name)
 	if len(backends) == 0 {
 		return
 	}

@@ -1,6 +1,7 @@
 package routes
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -64,6 +65,40 @@ func TestClientsOfEitherFamilyAreLedToThePrimary(t *testing.T) {
 	for _, slice := range desired.EndpointSlices(c, "demo-rw", []corev1.IPFamily{corev1.IPv4Protocol, corev1.IPv6Protocol}, routes.ReadWrite) {
 		if len(slice.Endpoints) != 1 {
 			t.Errorf("%s leads to %d instances, want 1", slice.Name, len(slice.Endpoints))
+		}
+	}
+}
+
+// In mode Quorum a successor answers no read until a replica follows it. With the only other replica evicted, readers waited for that.
+func TestReadersStayWithAnEvictedReplicaDuringASwitchover(t *testing.T) {
+	for _, tt := range []struct {
+		evicted []string
+		synced  bool // the Service has been written since the evictions
+		want    []string
+	}{
+		{nil, false, []string{"a", "b"}},
+		{[]string{"a"}, false, []string{"b"}},
+		{[]string{"a", "b"}, false, []string{"a", "b"}},
+		{[]string{"a", "b"}, true, nil}, // they may exit before the nodes have dropped them again
+	} {
+		k := Keeper{Scope: &scope.Scope{}, Memory: &Memory{readable: readable{}}}
+		k.Cluster = &v1alpha1.LockstepCluster{}
+		for _, name := range []string{"next", "a", "b"} {
+			m := replica()
+			m.Name, m.View.Status.Role = name, instance.RoleReplica
+			k.Memory.readable.keeps(m, true, testNow)
+			m.Pod.Deleting = slices.Contains(tt.evicted, name)
+			if tt.synced {
+				k.Memory.readable.keeps(m, true, testNow)
+			}
+			k.Obs.Members = append(k.Obs.Members, m)
+		}
+		var got []string
+		for _, backend := range k.readableBesides("next") {
+			got = append(got, backend.Instance)
+		}
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("%+v: readers go to %v", tt, got)
 		}
 	}
 }
