@@ -91,7 +91,7 @@ func serveRegistry(t *testing.T, address string) {
 		_ = serving.Wait() // http.ErrServerClosed
 	})
 	for _, node := range []string{"cp", "w1", "w2", "w3"} {
-		listener, err := listenIn("/run/netns/lockstep-"+node, address)
+		listener, err := listenIn("/run/netns/lockstep"+os.Getenv("CLUSTER_NUMBER")+"-"+node, address)
 		if err != nil {
 			t.Fatalf("listen on node %s: %v", node, err)
 		}
