@@ -63,6 +63,15 @@ func (c *cluster) waitClaims(want string) {
 	eventually(c.t, settle, "claims: "+want, func() (bool, string) { return c.claimRequests() == want, c.claimRequests() })
 }
 
+// wakeScheduler touches the claims once Kubernetes has given them the default class. The scheduler retries a pod when its claim
+// changes, but that one retry sometimes still fails. Without another change, the next retry comes after five minutes.
+func (c *cluster) wakeScheduler() {
+	c.t.Helper()
+	succeed(c.t, kubectl("wait", "--namespace", c.namespace, "pvc", "--all", "--timeout", settle.String(),
+		"--for", "jsonpath={.spec.storageClassName}=standard"))
+	succeed(c.t, kubectl("annotate", "--namespace", c.namespace, "pvc", "--all", "e2e.lockstep.dev/touched=true"))
+}
+
 // A new EKS cluster has no default class. Release 0.6.0 replaced the claims by ones of 1Gi after a minute.
 func TestSizingKeepsClaimsThatWaitForADefaultClass(t *testing.T) {
 	skipWithoutSizing(t)
@@ -83,6 +92,7 @@ func TestSizingKeepsClaimsThatWaitForADefaultClass(t *testing.T) {
 	}
 
 	setDefault("true")
+	c.wakeScheduler()
 	c.waitReady()
 	message := c.says(settle, v1alpha1.ConditionCanGrow, v1alpha1.ReasonBelowCeiling)
 	if !strings.HasSuffix(message, "can grow to 4Gi") || !slices.Equal(c.claimUIDs(), claims) {
@@ -171,5 +181,6 @@ func TestSizingLeavesAStrayVolumeAlone(t *testing.T) {
 	c.schedulerSays(c.name+"-3", schedulersays.UnboundClaim)
 	c.waitClaims("3 of [9Gi Pending]")
 	restoreDefault()
+	c.wakeScheduler()
 	c.waitClaims("3 of [9Gi Bound]")
 }
