@@ -15,13 +15,19 @@ func Describe() string {
 	return fmt.Sprintf("Lockstep %s on %d cores (%s, %s)", version(), runtime.NumCPU(), processor(), runtime.Version())
 }
 
-// version is the one that `make build` gives the programs.
+// version is the one that `make build` gives the programs. Changes of the manual do not make the version dirty here,
+// because the benchmarks themselves rewrite the manual's pages.
 func version() string {
-	described, err := exec.Command("git", "describe", "--tags", "--always", "--dirty").Output()
+	described, err := exec.Command("git", "describe", "--tags", "--always").Output()
 	if err != nil {
 		return "of an unknown version"
 	}
-	return strings.TrimPrefix(strings.TrimSpace(string(described)), "v")
+	name := strings.TrimPrefix(strings.TrimSpace(string(described)), "v")
+	outsideTheManual := exec.Command("git", "diff", "--quiet", "HEAD", "--", ":/", ":/!docs", ":/!README.md")
+	if outsideTheManual.Run() != nil {
+		return name + "-dirty"
+	}
+	return name
 }
 
 func processor() string {
