@@ -37,13 +37,14 @@ var (
 	operatorTests = &area{paths: "test/control"}
 	nodeTests     = &area{paths: "test/e2e hack/e2e hack/cluster"}
 	cgroups       = &area{paths: "test/cgroup2 hack/cluster"}
+	fuzzing       = &area{paths: "hack/fuzz"}
 	// No long run uses these.
 	unused = &area{paths: ".ci .golangci.yml hack/README.md hack/lint hack/longruns hack/mutants hack/plainlines hack/stages " +
 		"test/README.md test/bench test/compat test/findings"}
 
 	areas = []*area{
 		server, operator, backups, shards, sizing, disks, plugin, trial, charts, packaging, demo, manual,
-		simulation, serverTests, operatorTests, nodeTests, cgroups, unused,
+		simulation, serverTests, operatorTests, nodeTests, cgroups, fuzzing, unused,
 	}
 )
 

@@ -32,7 +32,7 @@ var table = []run{
 	{target: "differential", minutes: 3, areas: after(server), settings: "SECONDS"},
 	{target: "newest", minutes: 10, areas: after(server, serverTests)},
 	{target: "agreement", minutes: 10, areas: after(server, serverTests), settings: "COMPARISONS"},
-	{target: "fuzz", minutes: 40, areas: after(server, operator, backups, shards, plugin, trial), settings: "FUZZTIME"},
+	{target: "fuzz", minutes: 40, areas: after(server, operator, backups, shards, plugin, trial, fuzzing), settings: "FUZZTIME"},
 	{target: "test-quorum", minutes: 20, areas: after(server, operator, simulation, serverTests, operatorTests)},
 	{target: "test-loss", minutes: 15, areas: after(server, operator, simulation, operatorTests), settings: "LOSS_FAULTS"},
 	{target: "test-consistency-checks", minutes: 2, areas: after(server, shards, serverTests), settings: "CHECKS FAULT_SEED"},

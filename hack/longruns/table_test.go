@@ -93,6 +93,7 @@ func TestWhichRunsAChangeCallsFor(t *testing.T) {
 		{"api/instance/a.go", "test-arm64 test-back-off", "test-site"},
 		{"server/log/aof/a.go", "compare-disks test-quorum", "test-helm"},
 		{"hack/make/loss.mk", "test-loss", "simulate"},
+		{"hack/fuzz", "fuzz", "simulate"},
 		{"go.mod", "vulncheck test-site soak", ""},
 	} {
 		chosen := slices.DeleteFunc(slices.Clone(table), func(r run) bool { return !r.isCalledForBy(c.file) })
