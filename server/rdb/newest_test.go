@@ -336,7 +336,7 @@ func readSome(t *testing.T, data []byte) {
 		if err != nil {
 			return
 		}
-		if rec.Kind == KindEntry && rec.Value.Type == TypeHash && rec.Value.Form != FormTimed {
+		if rec.Kind == KindEntry && rec.Value.Type == TypeHash {
 			spell(&rec.Value) // the iterators trust what the Reader has checked
 		}
 		if r.Consumed() > int64(len(data)) {

@@ -65,6 +65,12 @@ func spell(v *Value) string {
 	case TypeString:
 		return string(v.Data)
 	case TypeHash:
+		if v.Form == FormTimed {
+			for field, value := range v.Timed() {
+				words = append(words, fmt.Sprintf("%s:%s until %d", field.Name, value, field.ExpireAt))
+			}
+			break
+		}
 		for field, value := range v.Pairs() {
 			words = append(words, fmt.Sprintf("%s:%s", field, value))
 		}

@@ -279,6 +279,7 @@ func FuzzParseDump(f *testing.F) {
 		f.Add(dumpString([]byte(v)))
 	}
 	f.Add([]byte("\x00\xc3\x05\x0a\x00x\xe0\x00\x00\x0a\x00\x00\x00\x00\x00\x00\x00\x00\x00"))
+	f.Add(payloadOf(12, "\x18\xe8\x03\x00\x00\x00\x00\x00\x00\x01\x01\x01f\x01v")) // a hash whose field has a time
 	f.Fuzz(func(t *testing.T, payload []byte) {
 		if len(payload) > footerSize { // or nothing but the checksum would be looked at
 			payload = AppendFooter(payload[:len(payload)-footerSize:len(payload)-footerSize], 0)
