@@ -58,6 +58,15 @@ func TestEachKindOfReply(t *testing.T) {
 	}
 }
 
+func TestOnlyStringsAndArraysHaveANullLength(t *testing.T) {
+	for _, kind := range "=!~>%|" {
+		reply := string(kind) + "-1\r\n"
+		if got, err := Decode[failure]([]byte(reply)); err == nil {
+			t.Errorf("%q: decoded %#v", reply, got)
+		}
+	}
+}
+
 func TestEncode(t *testing.T) {
 	if got := Encode([]string{"GET", ""}, []string{"PING"}); string(got) != "*2\r\n$3\r\nGET\r\n$0\r\n\r\n*1\r\n$4\r\nPING\r\n" {
 		t.Errorf("got %q", got)
