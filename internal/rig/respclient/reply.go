@@ -114,7 +114,7 @@ func parseHeader(line []byte) (header, error) {
 	n, err := strconv.Atoi(string(h.text))
 	mayBeNull := h.kind == '$' || h.kind == '*'
 	switch {
-	case err != nil || n > mostBytes || n < 0 && !mayBeNull:
+	case err != nil || n > mostBytes || (n < 0 && !mayBeNull):
 		return h, fmt.Errorf("a reply has a wrong length: %q", line)
 	case n < 0:
 		h.null = true
