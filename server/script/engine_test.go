@@ -187,6 +187,7 @@ func TestNumbersAsArgumentsAreSpelledShortly(t *testing.T) {
 
 // What the decoders make of any bytes is a value or an error, and what is encoded
 // of that value is as long as what is encoded of its copy: maps may have another order.
+// cmsgpack packs deep tables as nil, as that of Redis does, so a value that has such tables has no copy.
 func fuzzDecoder(f *testing.F, library, decode, encode string) {
 	e := newTestEngine()
 	e.l.Limit = 256 << 20
@@ -199,14 +200,32 @@ func fuzzDecoder(f *testing.F, library, decode, encode string) {
 			if not ok or v == nil then return 'error' end
 			local ok, s = pcall(`+library+`.`+encode+`, v)
 			if not ok then return 'error' end
+			local function isCut(v, depth)
+				if type(v) ~= 'table' then return false end
+				if depth == 16 then return true end
+				for key, value in pairs(v) do
+					if isCut(key, depth + 1) or isCut(value, depth + 1) then return true end
+				end
+			end
+			if `+library+` == cmsgpack and isCut(v, 0) then return 'cut' end
 			local again = `+library+`.`+encode+`(`+library+`.`+decode+`(s))
 			if #again ~= #s then return {s, again} end
 			return 'same'`, data)
-			if reply != "$4\r\nsame\r\n" && reply != "$5\r\nerror\r\n" {
+			if reply != "$4\r\nsame\r\n" && reply != "$5\r\nerror\r\n" && reply != "$3\r\ncut\r\n" {
 				t.Errorf("%q: %q", data, reply)
 			}
 		})
 	})
+}
+
+func TestMsgpackPacksDeepTablesAsNil(t *testing.T) {
+	const repack = "return cmsgpack.pack(cmsgpack.unpack(ARGV[1]))"
+	arrays := strings.Repeat("\x91", 16)
+	for data, want := range map[string]string{arrays + "\x01": arrays + "\x01", arrays + "\x91\x01": arrays + "\xc0"} {
+		if got := eval(t, newTestEngine(), repack, data); got != "$17\r\n"+want+"\r\n" {
+			t.Errorf("%q: got %q, want %q", data, got, want)
+		}
+	}
 }
 
 func FuzzMsgpack(f *testing.F) {
@@ -215,6 +234,7 @@ func FuzzMsgpack(f *testing.F) {
 	}
 	f.Add(strings.Repeat("\xdc\x0f\xff", 3000)) // each array claims the rest
 	f.Add(strings.Repeat("\xde\x07\xff\x01", 3000))
+	f.Add(strings.Repeat("\x91", maxMsgNesting+1) + "\x01")
 	fuzzDecoder(f, "cmsgpack", "unpack", "pack")
 }
 
