@@ -46,6 +46,8 @@ func (rp report) heldBackInWords() string {
 	stuck := st.Sync != nil && st.Sync.Stuck
 	names := strings.Join(rp.awaitedReplicas(), ", ")
 	switch {
+	case names == "": // the replicas have caught up since the primary last judged them
+		return rp.status.Primary + " holds writes back until enough replicas have acknowledged them"
 	case stuck:
 		return fmt.Sprintf("%s refuses writes, because these replicas are not acknowledging any: %s; "+
 			"check the network between them and the primary",

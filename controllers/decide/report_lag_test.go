@@ -67,6 +67,10 @@ func TestTheStatusSaysForWhichReplicasWritersAreHeldBack(t *testing.T) {
 		"until these replicas catch up: demo-3;": func(st *instance.Status) {
 			st.Pacing.HeldBack, st.Replicas[0].AckedOffset = true, new(int64(901))
 		},
+		"until enough replicas have acknowledged them": func(st *instance.Status) {
+			st.Sync = &instance.Sync{Stuck: true}
+			st.Replicas[0].AckedOffset, st.Replicas[1].AckedOffset = new(int64(901)), new(int64(901))
+		},
 		"until demo-3 has caught up": func(st *instance.Status) { st.Pacing.HeldBack, st.Pacing.Successor = true, "id-demo-3" },
 		"refuses writes, because these replicas are not acknowledging any: demo-2, demo-3;": func(st *instance.Status) {
 			st.Sync, st.Replicas = &instance.Sync{Stuck: true}, st.Replicas[:1]
