@@ -139,7 +139,7 @@ func (c *Client) Promote(ctx context.Context, r PromoteRequest) (*Status, error)
 		r.Sync = nil
 	}
 	if c.AtLevelZero() {
-		r.LastCopyMillis = 0
+		r.LastCopyMillis, r.PatienceMillis = 0, 0
 	}
 	return c.post(ctx, PathPromote, r)
 }

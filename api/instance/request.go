@@ -93,6 +93,9 @@ type PromoteRequest struct {
 	// LastCopyMillis, unless 0, says that the primary's data ends with its pod, and how long after SIGTERM that pod is killed.
 	// The primary then blocks writes at the signal, and uses that time to hand its writes on. Servers before 0.8.0 ignore it.
 	LastCopyMillis int64 `json:"lastCopyMillis,omitempty"`
+	// PatienceMillis is for how long after the promotion writes wait for a lease instead of being refused, up to
+	// MaxPatienceMillis. That ends when a majority has followed the primary. Servers before 0.8.0 ignore it.
+	PatienceMillis int64 `json:"patienceMillis,omitempty"`
 }
 
 // SyncTerms say what an acknowledged write promises: so many of these instances hold it,
@@ -211,7 +214,7 @@ type HandoverRequest struct {
 	PatienceMillis int64 `json:"patienceMillis,omitempty"`
 }
 
-// MaxPatienceMillis is the limit of HandoverRequest.PatienceMillis. It leaves a deleted pod the time to save its data.
+// MaxPatienceMillis is the limit of PatienceMillis in any request. It leaves a deleted pod the time to save its data.
 const MaxPatienceMillis = 15_000
 
 // WindowRequest: change the size of the in-memory part of the window. The

@@ -55,6 +55,9 @@ func (r PromoteRequest) Validate() error {
 	if err := r.Sync.validate(); err != nil {
 		return err
 	}
+	if err := validPatience(r.PatienceMillis); err != nil {
+		return err
+	}
 	if r.Origin != nil {
 		if err := r.Origin.validate("origin"); err != nil {
 			return err
@@ -148,8 +151,12 @@ func (r HandoverRequest) Validate() error {
 	if r.TimeoutMillis < 1 || r.TimeoutMillis > MaxHandoverMillis {
 		return fmt.Errorf("timeoutMillis %d: want 1 to %d", r.TimeoutMillis, MaxHandoverMillis)
 	}
-	if r.PatienceMillis < 0 || r.PatienceMillis > MaxPatienceMillis {
-		return fmt.Errorf("patienceMillis %d: want 0 to %d", r.PatienceMillis, MaxPatienceMillis)
+	return validPatience(r.PatienceMillis)
+}
+
+func validPatience(millis int64) error {
+	if millis < 0 || millis > MaxPatienceMillis {
+		return fmt.Errorf("patienceMillis %d: want 0 to %d", millis, MaxPatienceMillis)
 	}
 	return nil
 }

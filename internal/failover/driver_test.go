@@ -34,6 +34,24 @@ func TestAnElectionWaitsOutTheLeaseThatThisOperatorHasGranted(t *testing.T) {
 	}
 }
 
+func TestOnlyTheSuccessorInAPlannedMoveHoldsWrites(t *testing.T) {
+	for want, endPrimary := range map[int64]func(*stage){
+		0:                          func(s *stage) { s.losePrimary() },
+		instance.MaxPatienceMillis: func(s *stage) { s.statuses["demo-1"].Writes = instance.WritesFenced },
+	} {
+		s := newStage(t)
+		s.settle()
+		endPrimary(s)
+		for range 2 {
+			s.passes(s.Cluster.Spec.Failover.LeaseDuration.Duration)
+			s.settle()
+		}
+		if promotions := sent[instance.PromoteRequest](s); len(promotions) != 1 || promotions[0].PatienceMillis != want {
+			t.Errorf("the promotions are %+v, want one with a patience of %d ms", promotions, want)
+		}
+	}
+}
+
 // The primary had counted its acknowledgements, and still accepted writes when its successor was promoted.
 func TestAnElectionWaitsOutTheLastAcknowledgementOfAReplicaThatIsGone(t *testing.T) {
 	s := newStage(t)

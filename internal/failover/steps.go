@@ -187,6 +187,10 @@ func (d Driver) sendPromotion(epoch uint64) error {
 	if d.Memory.noPendingElection && d.Host.GrantFirst(epoch, seen.HeardAt) {
 		request.StatusSeq = seen.Status.Seq
 	}
+	// In a planned move, the replicas follow only after another write of the status. A late renewal must not cost a client an error.
+	if d.oldPrimaryHoldsClients() {
+		request.PatienceMillis = instance.MaxPatienceMillis
+	}
 	var err error
 	if request.Origin, err = d.Host.Origin(); err != nil {
 		return err

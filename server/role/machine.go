@@ -292,6 +292,9 @@ func (m *Machine) AckedBy(instanceID string, linkEpoch uint64, sentAt time.Durat
 	m.lease.acked(instanceID, sentAt)
 }
 
+// HasBeenFollowed reports whether a majority, this primary included, has acknowledged at some time in its epoch.
+func (m *Machine) HasBeenFollowed() bool { return len(m.lease.confirmed) >= m.lease.members/2 }
+
 // Lease returns the terms of the lease and the remaining time. ok is false unless the
 // role is primary.
 func (m *Machine) Lease(now time.Duration) (status instance.Lease, ok bool) {

@@ -230,22 +230,41 @@ func TestDisksAllShutDown(t *testing.T) {
 func TestDiskShutsDownUnderAReplicaWithReaders(t *testing.T) {
 	t.Parallel()
 	c := newOnDisks(t, "ext4", v1alpha1.DurabilitySpec{}, func(c *cluster) { c.routingDelay = instance.LongestRoutingDelay })
-	old := c.pod("demo-3").UID
+	old := c.pod("demo-3")
 	c.disks["demo-3"].ShutDown()
 	c.disks["demo-3"].Work()
 	c.write("meets", "failure")
-	c.eventually("demo-3 has a new pod", func(*v1alpha1.LockstepCluster) bool {
+	c.exitsEarly(old)
+	c.mustHold("demo-3", "meets", "failure")
+}
+
+// TestDiskShutsDownUnderAPrimaryThatIsThenDeleted: the former primary could not follow its successor, but waited 15 s for
+// that, also after SIGTERM. The successor in a pair held all writes meanwhile, for want of a replica.
+func TestDiskShutsDownUnderAPrimaryThatIsThenDeleted(t *testing.T) {
+	t.Parallel()
+	c := newOnDisks(t, "ext4", v1alpha1.DurabilitySpec{Fsync: "Always"})
+	old := c.pod(c.ready().Status.Primary)
+	c.disks[old.Name].ShutDown()
+	c.disks[old.Name].Work()
+	_, _ = c.command(c.primaryAddress(), "SET meets failure") // any outcome is right
+	c.anotherLeads(old.Name)
+	c.succeeds(stage.client.Delete(t.Context(), old))
+	c.exitsEarly(old)
+}
+
+// exitsEarly waits for the replacement of a pod, whose server must have exited by itself. The simulated kubelet's grace period
+// is much shorter than the waits for clients.
+func (c onDisks) exitsEarly(old *corev1.Pod) {
+	c.t.Helper()
+	c.eventually(old.Name+" has a new pod", func(*v1alpha1.LockstepCluster) bool {
 		pod := &corev1.Pod{}
-		err := stage.client.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: "demo-3"}, pod)
-		return err == nil && pod.UID != old
+		return stage.client.Get(c.t.Context(), client.ObjectKeyFromObject(old), pod) == nil && pod.UID != old.UID
 	})
-	// The simulated kubelet's grace period is much shorter than that routing delay.
-	log, err := os.ReadFile(filepath.Join(c.kubelet.Dir, c.namespace+"_demo-3.log"))
+	log, err := os.ReadFile(filepath.Join(c.kubelet.Dir, c.namespace+"_"+old.Name+".log"))
 	c.succeeds(err)
 	if !strings.Contains(string(log), "ready to exit") {
-		t.Error("the server has stayed until the kubelet killed it")
+		c.t.Error("the server has stayed until the kubelet killed it")
 	}
-	c.mustHold("demo-3", "meets", "failure")
 }
 
 // TestDiskShutsDownUnderAServerThatRestarts: a restart in the same pod does not mount the volume again.

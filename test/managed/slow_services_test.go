@@ -157,3 +157,28 @@ func TestACatchUpAloneLeavesThePrimaryItsRole(t *testing.T) {
 	}
 	primary.Client(t).Must("OK", "SET", "key", "value")
 }
+
+// An operator that was short of CPU let the successor's first lease expire before it sent the only replica there. Writers got READONLY.
+func TestASuccessorHoldsWritesOnlyUntilItIsFollowed(t *testing.T) {
+	t.Parallel()
+	old, next := leavingPair(t, newCluster(t, shortLease))
+	old.verdict(instance.WritesAllowed)
+	old.must(old.handover(1, next.status().InstanceID, instance.MaxHandoverMillis))
+	next.fence(2)
+	next.Promote(instance.PromoteRequest{Epoch: 2, Members: 2, LeaseMillis: shortLease, PatienceMillis: instance.MaxPatienceMillis})
+	next.verdict(instance.WritesLeaseExpired)
+	observer, writer := next.Client(t), next.Client(t)
+	id := writer.Text("CLIENT", "ID")
+	writer.Send("SET", "key", "value")
+	awaitClient(t, observer, id, "is held back", heldBack.MatchString)
+	old.follow(2, next)
+	expect(t, writer, "OK")
+
+	began := time.Now()
+	old.Kill()
+	next.verdict(instance.WritesLeaseExpired)
+	reply := writer.Do("SET", "key", "without a lease")
+	if waited := time.Since(began); !refused(reply, "READONLY") || waited > instance.MaxPatienceMillis*time.Millisecond/2 {
+		t.Errorf("after the replica's crash, a write got %v after %v", reply, waited)
+	}
+}

@@ -13,7 +13,8 @@ import (
 //
 // Therefore replies wait until the lease is confirmed or the role is lost. New writes are refused, unless there is
 // reason to expect a confirmation: see expectsConfirmation. No client waits longer than one more lease duration,
-// because by then the client is more likely to find another primary.
+// because by then the client is more likely to find another primary. Only the successor in a planned move repeats that
+// wait: see awaitsFollowers.
 
 // lease is the state that decides whether replies which need the primary's lease may leave.
 type lease struct {
@@ -31,6 +32,8 @@ type lease struct {
 	validAt time.Duration
 	// tooBusyUntil is until when a long iteration explains an expired lease: see wasTooBusy.
 	tooBusyUntil time.Duration
+	// followersDueUntil is until when the promotion lets writes wait for the replicas to follow: see awaitsFollowers.
+	followersDueUntil time.Duration
 
 	// confirmTimer is set while the server waits for an expired lease to be confirmed, and nil otherwise.
 	confirmTimer link.Timer
@@ -108,7 +111,13 @@ func (c *Core) judgeLease() {
 
 // expectsConfirmation reports whether something other than a partition explains an expired lease.
 func (c *Core) expectsConfirmation(now time.Duration) bool {
-	return c.wasTooBusy(now) || c.replicasOnlyLag(now)
+	return c.wasTooBusy(now) || c.replicasOnlyLag(now) || c.awaitsFollowers(now)
+}
+
+// awaitsFollowers reports whether this primary has just taken over in a planned move, and no majority has followed it yet.
+// The replicas are silent because the operator has yet to send them here, and a slow operator is also late with its grants.
+func (c *Core) awaitsFollowers(now time.Duration) bool {
+	return now < c.lease.followersDueUntil && !c.machine.HasBeenFollowed()
 }
 
 // replicasOnlyLag reports whether the lease has only just expired, although a replica still acknowledges. Replicas that lag

@@ -77,6 +77,7 @@ func (c *Core) Promote(r instance.PromoteRequest, login *link.Login) *instance.E
 		c.become(t)
 	default:
 		c.become(t)
+		c.lease.followersDueUntil = c.host.Elapsed() + millis(r.PatienceMillis)
 		c.node.TellAncestors(c.node.History().ID, r.Ancestors)
 		c.logger.Noticef("Primary of epoch %d, at offset %d, in a cluster of %d", r.Epoch, c.node.Offset(), r.Members)
 	}

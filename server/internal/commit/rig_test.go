@@ -21,14 +21,15 @@ import (
 // rig is a primary with one client and, in a cluster of two, one replica.
 type rig struct {
 	*model.Host
-	t       *testing.T
-	ledger  *role.Ledger
-	disk    model.Disk
-	log     *model.Log
-	replica *link.Feed
-	client  commit.Session
-	ready   commit.Ready
-	refusal *instance.Error // the answer to the last move
+	t         *testing.T
+	ledger    *role.Ledger
+	epochFile epochFile
+	disk      model.Disk
+	log       *model.Log
+	replica   *link.Feed
+	client    commit.Session
+	ready     commit.Ready
+	refusal   *instance.Error // the answer to the last move
 }
 
 var (
@@ -103,6 +104,12 @@ var actions = map[string]func(*rig){
 		r.accepts(r.Core.Promote(instance.PromoteRequest{Epoch: 2, Members: 1, LeaseMillis: 1000, Origin: origin}, nil))
 	},
 	"release": func(r *rig) { r.Core.ReleaseRelay() },
+	"epoch-fails": func(r *rig) {
+		r.epochFile.err = syscall.EROFS
+		if r.ledger.Raise(2) == nil {
+			r.t.Fatal("the epoch was stored")
+		}
+	},
 	"relieve": func(r *rig) { r.Core.Relieve() },
 	"handover": func(r *rig) {
 		r.Core.Handover(instance.HandoverRequest{Epoch: 1, TargetInstanceID: replicaID, TimeoutMillis: 500}, func(*instance.Error) {})
@@ -129,6 +136,11 @@ var actions = map[string]func(*rig){
 	"ack": func(r *rig) {
 		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d FACK %[1]d", r.replica.Status(0).SentOffset)))
 		r.Core.Acknowledged()
+	},
+
+	"elect-again": func(r *rig) { r.promote(3) },
+	"succeed": func(r *rig) {
+		r.accepts(r.Core.Promote(instance.PromoteRequest{Epoch: 2, Members: 2, LeaseMillis: 1000, PatienceMillis: 5000}, nil))
 	},
 }
 
@@ -164,7 +176,7 @@ var observations = map[string]func(*rig) any{
 func newRig(t *testing.T, managed bool) *rig {
 	r, settings := &rig{t: t}, config.Default()
 	if settings.Managed = managed; managed {
-		r.ledger = role.NewLedger(role.State{InstanceID: strings.Repeat("a", 40)}, nowhere{})
+		r.ledger = role.NewLedger(role.State{InstanceID: strings.Repeat("a", 40)}, &r.epochFile)
 	}
 	r.Host = model.NewHost(settings, r.ledger)
 	node := r.Core.Node()
@@ -231,9 +243,10 @@ func (r *rig) survivors(c model.Crash) int {
 	return bytes.Count(commands, write)
 }
 
-type nowhere struct{}
+// epochFile keeps nothing, and fails if err is set.
+type epochFile struct{ err error }
 
-func (nowhere) Save(role.State) error { return nil }
+func (f *epochFile) Save(role.State) error { return f.err }
 
 // replicaConn takes all that it is sent.
 type replicaConn struct {

@@ -56,6 +56,10 @@ func TestStories(t *testing.T) {
 			"1s ack-some reply=none resumed=true awaits=false",
 		"a replica that has gone silent holds none": "cluster bulk reply=none ack-some 900ms reply=none 200ms awaits=false",
 
+		"a successor holds writes until it is followed": "cluster succeed 1100ms reply=none awaits=true 1100ms reply=none awaits=true",
+		"but no longer than it was asked to":            "cluster succeed 4s reply=none awaits=true 1100ms reply=none resumed=true awaits=false",
+		"nor in a later role":                           "cluster succeed elect-again 1100ms reply=none awaits=false",
+
 		"in quorum mode a write waits for a replica": "cluster quorum write reply=advance ack reply=release",
 		"and so does who reads it":                   "cluster quorum other read reply=advance ack reply=release",
 		"both wait for the primary's own file, too":  "cluster everysec quorum other read reply=advance 40ms reply=none ack reply=hold disk reply=release pod=1",
@@ -112,7 +116,8 @@ func TestStories(t *testing.T) {
 		"clients wait for the successor for 2 s": "cluster handover reply=none ack 1ms 1990ms patient=true 10ms patient=false",
 		"or as long as the operator has asked": "cluster move reply=none ack 1ms " + strings.Repeat("1s ", 9) +
 			"patient=true 1s patient=false",
-		"but not after a freeze": "cluster move reply=none ack 1ms 1s freeze 1s patient=false",
+		"but not after a freeze":                 "cluster move reply=none ack 1ms 1s freeze 1s patient=false",
+		"nor if the next epoch cannot be stored": "cluster move reply=none ack 1ms 1s epoch-fails 1s patient=true 1s patient=false",
 		"no reply leaves late after a handover": "cluster always write move reply=advance 40ms reply=none ack 500ms yielded=true " +
 			"1900ms reply=none 100ms reply=drop",
 

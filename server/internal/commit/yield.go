@@ -41,10 +41,13 @@ func (c *Core) yield(why string, at, patience time.Duration) {
 
 // extendPatience lets clients wait for longer, as when the API server is slow. It does so in small steps, so that a freeze ends
 // the wait: the clients of a frozen process have given up, and their writes must not be proxied to the successor.
+//
+// A server that has failed to store the next epoch cannot follow its successor. Its clients would wait in vain, and would delay
+// its exit, and with that the new mount of its volume.
 func (c *Core) extendPatience() {
 	y := &c.yielding
 	y.timer = nil
-	if !c.HandedOver() || y.until >= y.latest {
+	if !c.HandedOver() || y.until >= y.latest || c.ledger.Failure() != nil {
 		return
 	}
 	y.until = min(c.host.Elapsed()+HandoverPatience, y.latest)
