@@ -56,9 +56,9 @@ func TestStories(t *testing.T) {
 			"1s ack-some reply=none resumed=true awaits=false",
 		"a replica that has gone silent holds none": "cluster bulk reply=none ack-some 900ms reply=none 200ms awaits=false",
 
-		"a successor holds writes until it is followed": "cluster succeed 1100ms reply=none awaits=true 1100ms reply=none awaits=true",
-		"but no longer than it was asked to":            "cluster succeed 4s reply=none awaits=true 1100ms reply=none resumed=true awaits=false",
-		"nor in a later role":                           "cluster succeed elect-again 1100ms reply=none awaits=false",
+		"a successor holds writes at first": "cluster succeed 1100ms reply=none awaits=true 1100ms reply=none awaits=true",
+		"but only for the time asked":       "cluster succeed 4s reply=none awaits=true 1100ms reply=none resumed=true awaits=false",
+		"nor in a later role":               "cluster succeed elect-again 1100ms reply=none awaits=false",
 
 		"in quorum mode a write waits for a replica": "cluster quorum write reply=advance ack reply=release",
 		"and so does who reads it":                   "cluster quorum other read reply=advance ack reply=release",
