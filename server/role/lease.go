@@ -55,12 +55,17 @@ func (l *lease) acked(instanceID string, sentAt time.Duration) {
 	}
 }
 
+// replicasNeeded is how many replicas make a majority together with this instance.
+func (l *lease) replicasNeeded() int { return l.members / 2 }
+
+// hasHeardMajority reports whether enough replicas have acknowledged at some time, however long ago.
+func (l *lease) hasHeardMajority() bool { return len(l.confirmed) >= l.replicasNeeded() }
+
 // majorityAt is the latest time at which a majority was still following. With 5 members a
 // majority is 3, so besides this instance it takes 2 replicas: the time is the second
 // newest of theirs. A single member is its own majority.
 func (l *lease) majorityAt() (at time.Duration, known bool) {
-	needed := l.members / 2
-	if needed > len(l.confirmed) {
+	if !l.hasHeardMajority() {
 		return 0, false
 	}
 	times := make([]time.Duration, 0, 8)
@@ -68,7 +73,7 @@ func (l *lease) majorityAt() (at time.Duration, known bool) {
 		times = append(times, at)
 	}
 	slices.Sort(times)
-	return times[len(times)-needed], true
+	return times[len(times)-l.replicasNeeded()], true
 }
 
 // reckon recalculates the end of the lease. The clock may have any value when an instance

@@ -293,7 +293,7 @@ func (m *Machine) AckedBy(instanceID string, linkEpoch uint64, sentAt time.Durat
 }
 
 // HasBeenFollowed reports whether a majority, this primary included, has acknowledged at some time in its epoch.
-func (m *Machine) HasBeenFollowed() bool { return len(m.lease.confirmed) >= m.lease.members/2 }
+func (m *Machine) HasBeenFollowed() bool { return m.lease.hasHeardMajority() }
 
 // Lease returns the terms of the lease and the remaining time. ok is false unless the
 // role is primary.

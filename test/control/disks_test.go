@@ -75,6 +75,15 @@ func (c onDisks) anotherLeads(than ...string) *v1alpha1.LockstepCluster {
 	})
 }
 
+// shutDownDiskOfPrimary shuts the primary's file system down, and returns when another instance leads. The device works again.
+func (c onDisks) shutDownDiskOfPrimary(primary string) {
+	c.t.Helper()
+	c.disks[primary].ShutDown()
+	c.disks[primary].Work()
+	_, _ = c.command(c.primaryAddress(), "SET meets failure") // any outcome is right
+	c.anotherLeads(primary)
+}
+
 // connect returns a client of the primary, whose requests may take long.
 func (c onDisks) connect() *respclient.Client {
 	c.t.Helper()
@@ -185,10 +194,7 @@ func TestDiskOfThePrimaryShutsDown(t *testing.T) {
 			for range 2 {
 				old := c.ready().Status.Primary
 				pod := c.pod(old).UID
-				c.disks[old].ShutDown()
-				c.disks[old].Work()
-				_, _ = c.command(c.primaryAddress(), "SET meets failure") // any outcome is right
-				c.anotherLeads(old)
+				c.shutDownDiskOfPrimary(old)
 				c.eventually("a new pod", func(*v1alpha1.LockstepCluster) bool { return c.pod(old).UID != pod })
 				c.write("after", old)
 				c.mustHold(old, "after", old)
@@ -244,10 +250,7 @@ func TestDiskShutsDownUnderAPrimaryThatIsThenDeleted(t *testing.T) {
 	t.Parallel()
 	c := newOnDisks(t, "ext4", v1alpha1.DurabilitySpec{Fsync: "Always"})
 	old := c.pod(c.ready().Status.Primary)
-	c.disks[old.Name].ShutDown()
-	c.disks[old.Name].Work()
-	_, _ = c.command(c.primaryAddress(), "SET meets failure") // any outcome is right
-	c.anotherLeads(old.Name)
+	c.shutDownDiskOfPrimary(old.Name)
 	c.succeeds(stage.client.Delete(t.Context(), old))
 	c.exitsEarly(old)
 }
