@@ -49,7 +49,8 @@ func (rp report) configApplied() metav1.Condition {
 	var pending, drift, tooOld []string
 	reason := v1alpha1.ReasonConfigDrift
 	for _, m := range rp.obs.Members {
-		changesInPlace := m.Pod.Resizing || m.Pod.Reconfiguring
+		// The backlog follows the write rate, and a burst of writes must not make a cluster unready.
+		changesInPlace := m.Pod.Resizing || (m.Pod.Reconfiguring && !m.Pod.SizesBacklog)
 		if m.Wanted && changesInPlace && m.heard() {
 			pending = append(pending, m.Name)
 		}

@@ -184,7 +184,9 @@ type Pod struct {
 	Live bool
 	// Resizing and Reconfiguring: its resources, or its directives, are being changed in place.
 	Resizing, Reconfiguring bool
-	Seed                    Seed
+	// SizesBacklog: the change of directives is only the size that the operator has chosen for the backlog.
+	SizesBacklog bool
+	Seed         Seed
 }
 
 // Seed is the init container that fills a pod's volume; zero when it has none.

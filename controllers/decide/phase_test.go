@@ -31,3 +31,12 @@ func TestAChangeInPlaceDoesNotHideAMissingInstance(t *testing.T) {
 		}
 	}
 }
+
+// A burst of writes made the cluster unready for a moment at each doubling of the backlog.
+func TestAClusterStaysHealthyWhileItsBacklogGrows(t *testing.T) {
+	c, obs := wellCluster()
+	obs.Members[0].Pod.Reconfiguring, obs.Members[0].Pod.SizesBacklog = true, true
+	if got := Reported(c, obs, Decide(c, obs, testNow), nil, testNow).Status.Phase; got != v1alpha1.PhaseHealthy {
+		t.Errorf("the cluster is %s", got)
+	}
+}

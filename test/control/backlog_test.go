@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -25,6 +26,10 @@ func TestTheBacklogGrowsWithTheWriteRate(t *testing.T) {
 				Failover:  v1alpha1.FailoverSpec{Automatic: new(false)},
 			})
 			name := c.ready().Status.Primary
+			readySince := func() time.Time {
+				return meta.FindStatusCondition(c.get().Status.Conditions, v1alpha1.ConditionReady).LastTransitionTime.Time
+			}
+			firstReady := readySince()
 			primary, replica := c.clientOf(name), "demo-3"
 			if name == replica {
 				replica = "demo-2"
@@ -53,6 +58,9 @@ func TestTheBacklogGrowsWithTheWriteRate(t *testing.T) {
 				return *o.Status.WindowBytes >= 32<<20 || o.Status.Backlog.DiskBytes > 0 &&
 					primary.ConfigGet(t.Context(), "lockstep-disk-backlog-size").Val()["lockstep-disk-backlog-size"] != "0"
 			})
+			if since := readySince(); !since.Equal(firstReady) {
+				t.Errorf("the condition Ready changed at %s, although only the backlog has grown", since)
+			}
 
 			full := func() string { return primary.InfoMap(t.Context(), "stats").Item("Stats", "sync_full") }
 			before := full()

@@ -36,6 +36,8 @@ type Change struct {
 	Config string
 	// Reconfiguring: the server does not run with the spec's directives yet.
 	Reconfiguring bool
+	// ForBacklog: all that the server lacks is the size that the operator has chosen for the backlog.
+	ForBacklog bool
 }
 
 // Plan compares the pod of a member with the one that the spec asks for.
@@ -82,20 +84,26 @@ func configure(c *v1alpha1.LockstepCluster, pod *corev1.Pod, st *instance.Status
 	if st == nil || st.Config == nil {
 		return Change{}
 	}
-	file := desired.LiveConfig(c, sized.WithoutLoadLimit(c, pod, desired.MemoryLimit(pod)))
-	if st.Config.KnowsKeyMetrics {
-		file += keyMetricsConfig(c.Spec.Monitoring)
-	}
+	file := liveFile(c, pod, st.Config)
 	version := instance.ConfigVersion(file)
 	switch declared := desired.DeclaredConfig(pod); {
 	case declared != file && (declared != "" || st.Config.Version != version || sized.Autoscales(c)): // see followMaxmemory
-		return Change{Config: file, Reconfiguring: true}
+		return Change{Config: file, Reconfiguring: true, ForBacklog: onlyBacklogDiffers(c, pod, st.Config)}
 	case st.Config.Version != version:
-		return Change{Reconfiguring: true}
+		return Change{Reconfiguring: true, ForBacklog: onlyBacklogDiffers(c, pod, st.Config)}
 	}
 	// A new pod with the same file would be no different.
 	otherFile := pod.Annotations[v1alpha1.AnnotationConfigHash] != instance.ConfigVersion(desired.Config(c))
 	return Change{Replace: len(st.Config.PendingRestart) > 0 && otherFile}
+}
+
+// liveFile returns the configuration file that the running server of a pod is to have.
+func liveFile(c *v1alpha1.LockstepCluster, pod *corev1.Pod, running *instance.ConfigState) string {
+	file := desired.LiveConfig(c, sized.WithoutLoadLimit(c, pod, desired.MemoryLimit(pod)))
+	if running.KnowsKeyMetrics {
+		file += keyMetricsConfig(c.Spec.Monitoring)
+	}
+	return file
 }
 
 // resizing reports whether the kubelet has yet to give the server what the pod asks for. The conditions come a
