@@ -1,6 +1,7 @@
 package script
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 
@@ -187,8 +188,8 @@ func TestNumbersAsArgumentsAreSpelledShortly(t *testing.T) {
 
 // What the decoders make of any bytes is a value or an error, and what is encoded
 // of that value is as long as what is encoded of its copy: maps may have another order.
-// cmsgpack packs deep tables as nil, as that of Redis does, so a value that has such tables has no copy.
-func fuzzDecoder(f *testing.F, library, decode, encode string) {
+// isCut is a Lua function that tells the values which the encoder cuts, and which so have no copy.
+func fuzzDecoder(f *testing.F, library, decode, encode, isCut string) {
 	e := newTestEngine()
 	e.l.Limit = 256 << 20
 	const luaValueBytes = 32 // one byte can stand for a table
@@ -200,14 +201,7 @@ func fuzzDecoder(f *testing.F, library, decode, encode string) {
 			if not ok or v == nil then return 'error' end
 			local ok, s = pcall(`+library+`.`+encode+`, v)
 			if not ok then return 'error' end
-			local function isCut(v, depth)
-				if type(v) ~= 'table' then return false end
-				if depth == 16 then return true end
-				for key, value in pairs(v) do
-					if isCut(key, depth + 1) or isCut(value, depth + 1) then return true end
-				end
-			end
-			if `+library+` == cmsgpack and isCut(v, 0) then return 'cut' end
+			if (`+isCut+`)(v) then return 'cut' end
 			local again = `+library+`.`+encode+`(`+library+`.`+decode+`(s))
 			if #again ~= #s then return {s, again} end
 			return 'same'`, data)
@@ -235,14 +229,24 @@ func FuzzMsgpack(f *testing.F) {
 	f.Add(strings.Repeat("\xdc\x0f\xff", 3000)) // each array claims the rest
 	f.Add(strings.Repeat("\xde\x07\xff\x01", 3000))
 	f.Add(strings.Repeat("\x91", maxMsgNesting+1) + "\x01")
-	fuzzDecoder(f, "cmsgpack", "unpack", "pack")
+	// cmsgpack packs deep tables as nil, as that of Redis does: see TestMsgpackPacksDeepTablesAsNil.
+	fuzzDecoder(f, "cmsgpack", "unpack", "pack", `function(whole)
+		local function isTooDeep(v, depth)
+			if type(v) ~= 'table' then return false end
+			if depth == `+strconv.Itoa(maxMsgNesting)+` then return true end
+			for key, value in pairs(v) do
+				if isTooDeep(key, depth + 1) or isTooDeep(value, depth + 1) then return true end
+			end
+		end
+		return isTooDeep(whole, 0)
+	end`)
 }
 
 func FuzzJSON(f *testing.F) {
 	for _, s := range []string{"", "[1,2.5,-3e4]", `{"a":{"b":[true,false,null]}}`, `"é\n\\"`, "0x1F", "nan", "[[[]]]", "{", `"\ud83d\ude00"`} {
 		f.Add(s)
 	}
-	fuzzDecoder(f, "cjson", "decode", "encode")
+	fuzzDecoder(f, "cjson", "decode", "encode", "function() return false end")
 }
 
 func FuzzStruct(f *testing.F) {
