@@ -72,6 +72,15 @@ func (r run) isCalledForBy(file string) bool {
 		text, err := os.ReadFile(file)
 		return err != nil || regexp.MustCompile(`(?m)^`+r.target+`:`).Match(text)
 	}
+	if isUnitTest(file) && slices.Contains(r.areas, nodeTests) {
+		return false // a run on nodes uses the built programs, and only the tests under test/
+	}
 	changed := areasOf(file)
 	return len(changed) == 0 || slices.ContainsFunc(changed, func(a *area) bool { return slices.Contains(r.areas, a) })
+}
+
+// isUnitTest reports whether the file belongs to the tests that lie beside the product's code.
+func isUnitTest(file string) bool {
+	isTest := strings.HasSuffix(file, "_test.go") || strings.Contains(file, "/testdata/")
+	return isTest && !strings.HasPrefix(file, "test/") && !strings.HasPrefix(file, "hack/")
 }

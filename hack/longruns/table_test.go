@@ -93,6 +93,9 @@ func TestWhichRunsAChangeCallsFor(t *testing.T) {
 		{"api/instance/a.go", "test-arm64 test-back-off", "test-site"},
 		{"server/log/aof/a.go", "compare-disks test-quorum", "test-helm"},
 		{"hack/make/loss.mk", "test-loss", "simulate"},
+		{"server/script/engine_test.go", "fuzz test-race", "test-robustness soak"},
+		{"server/rdb/testdata/fuzz/FuzzDecode/1", "fuzz", "test-platforms"},
+		{"test/e2e/robustness_test.go", "test-robustness", "fuzz"},
 		{"hack/fuzz", "fuzz", "simulate"},
 		{"go.mod", "vulncheck test-site soak", ""},
 	} {
