@@ -243,8 +243,9 @@ func fencedAt(m Member, epoch uint64) bool {
 
 // choose finds the best of the candidates: lineage first, then the highest offset;
 // among equals the target of a planned move, then one with the data that was served, then one that the spec still asks for, then
-// one whose pod is not being deleted, then any other than the old primary, then one that has stored
-// the epoch, then the lowest ordinal. disks.go may prefer one with the same writes. ok is false when no instance is eligible.
+// one whose pod is not being deleted, then any other than the old primary, then one that need not leave a cordoned node at once, then
+// one that has stored the epoch, then the lowest ordinal. disks.go may prefer one with the same writes. ok is false when no instance
+// is eligible.
 func (b Ballot) choose(members []Member, fenced bool) (best Candidate, all []Candidate, ok bool) {
 	var bestMember Member
 	for _, m := range members {
@@ -273,6 +274,7 @@ func (b Ballot) compare(a Candidate, am Member, z Candidate, zm Member) int {
 		oneIf(am.Wanted)-oneIf(zm.Wanted),
 		oneIf(!am.Pod.Deleting)-oneIf(!zm.Pod.Deleting),
 		oneIf(a.Name != b.From)-oneIf(z.Name != b.From),
+		oneIf(!am.Pod.NodeCordoned)-oneIf(!zm.Pod.NodeCordoned),
 		cmp.Compare(min(am.View.Status.Epoch, b.Epoch), min(zm.View.Status.Epoch, b.Epoch)),
 		cmp.Compare(zm.Ordinal, am.Ordinal),
 	)

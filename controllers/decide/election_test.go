@@ -117,6 +117,7 @@ func TestACommittedPrimaryThatHasNotToldItsHistoryIsTheNewest(t *testing.T) {
 }
 
 func TestChoose(t *testing.T) {
+	cordoned := func(m Member) Member { return with(m, func(m *Member) { m.Pod.NodeCordoned = true }) }
 	for _, tt := range []struct {
 		name    string
 		members []Member
@@ -131,6 +132,8 @@ func TestChoose(t *testing.T) {
 		{"the target does not win with less data", []Member{heardMember(2, 11), heardMember(3, 10)}, "demo-3", "demo-2"},
 		{"among equals one that is about to end loses", []Member{with(heardMember(2, 10), func(m *Member) { m.Pod.Deleting = true }), heardMember(3, 10)}, "", "demo-3"},
 		{"among equals the old primary loses", []Member{heardMember(1, 10), heardMember(2, 10)}, "", "demo-2"},
+		{"among equals one on a cordoned node loses", []Member{cordoned(heardMember(2, 10)), heardMember(3, 10)}, "", "demo-3"},
+		{"a cordon costs no write", []Member{cordoned(heardMember(2, 11)), heardMember(3, 10)}, "", "demo-2"},
 		{"otherwise the lowest ordinal wins", []Member{heardMember(3, 10), heardMember(2, 10)}, "", "demo-2"},
 		{"nobody wins when nobody is eligible", []Member{with(heardMember(2, 10), func(m *Member) { m.View.Status.Offset = nil })}, "", ""},
 	} {
