@@ -107,7 +107,7 @@ func (el election) mayLeaveDisk() bool {
 
 // bestTarget is the replica that lacks the least data. Replicas that cannot write to
 // their disks come after the others, then those with other data than the primary's, those that will have to leave their nodes as well, so
-// that the primary does not move again in a moment, and last the one to which a handover
+// that the primary does not move again in a moment, then one that has just failed as the primary, and last the one to which a handover
 // has just failed. A replica that has to catch up first comes after all that need not.
 func (el election) bestTarget() string {
 	return el.bestTargetOf(func(Member) bool { return true })
@@ -153,7 +153,20 @@ func (el election) betterTarget(a, b Member) bool {
 	if slow := a.View.Status.DiskVerdict() == instance.DiskSlow; slow != (b.View.Status.DiskVerdict() == instance.DiskSlow) {
 		return !slow
 	}
+	if failed := el.failedAsPrimary(a); failed != el.failedAsPrimary(b) {
+		return !failed
+	}
 	return *a.View.Status.Offset > *b.View.Status.Offset
+}
+
+// failedAsPrimary reports whether the role has recently been taken from an instance for a fault that need not show in a replica: a
+// disk that fails now and then, or a network that lets no replica reach the instance.
+func (el election) failedAsPrimary(m Member) bool {
+	last := el.status.LastFailover
+	if last == nil || last.From != m.Name || el.now.Sub(last.CompletedAt.Time) >= diskRest {
+		return false
+	}
+	return last.Reason == v1alpha1.FailoverStorageFailed || last.Reason == v1alpha1.FailoverPrimaryBlocked
 }
 
 const (

@@ -55,9 +55,7 @@ func (el election) betterNode() (target string, reason v1alpha1.FailoverReason) 
 		return "", ""
 	}
 	isFit := func(m Member) bool {
-		leftForItsDisk := last != nil && last.Reason == v1alpha1.FailoverStorageFailed && last.From == m.Name &&
-			el.now.Sub(last.CompletedAt.Time) < diskRest
-		isSound := rd.receives(m) && m.View.Status.DiskError == "" && !leftForItsDisk && !changesServedData(el.status.Consistency, m)
+		isSound := rd.receives(m) && m.View.Status.DiskError == "" && !el.failedAsPrimary(m) && !changesServedData(el.status.Consistency, m)
 		return isSound && !m.Pod.NodeCordoned && !m.Pod.NodeLost
 	}
 	if leavesCordon {

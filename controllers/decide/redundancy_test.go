@@ -182,6 +182,11 @@ func TestThePrimaryMovesOnlyToABetterNode(t *testing.T) {
 	outdated := func(_ *v1alpha1.LockstepCluster, o *Observation) {
 		o.Members[0].Pod.Outdated, o.Members[1].Pod.Outdated = true, true
 	}
+	deleted := func(_ *v1alpha1.LockstepCluster, o *Observation) { o.Members[0].Pod.Deleting = true }
+	thirdIsAhead := func(_ *v1alpha1.LockstepCluster, o *Observation) {
+		second := o.Members[1].View.Status
+		second.Offset = new(*second.Offset - 1)
+	}
 	const lag = 9 * time.Second
 	for _, tt := range []struct {
 		name    string
@@ -193,6 +198,10 @@ func TestThePrimaryMovesOnlyToABetterNode(t *testing.T) {
 		{"not to another cordoned node", []poolChange{cordons(1, 2, 3)}, ""},
 		{"nor to a dead one", []poolChange{cordons(1, 2), thirdIsDead}, ""},
 		{"nor back to a disk that has failed", []poolChange{cordons(1, 2), after(v1alpha1.FailoverStorageFailed)}, ""},
+		{"nor to one that no replica reached", []poolChange{cordons(1, 2), after(v1alpha1.FailoverPrimaryBlocked)}, ""},
+		{"but past it", []poolChange{cordons(1), thirdIsAhead, after(v1alpha1.FailoverPrimaryBlocked)}, "NodeDrain demo-2"},
+		{"also when it has to go", []poolChange{deleted, thirdIsAhead, after(v1alpha1.FailoverPrimaryBlocked)}, "PodDeleted demo-2"},
+		{"otherwise the one that is ahead wins", []poolChange{deleted, thirdIsAhead, after(v1alpha1.FailoverSwitchover)}, "PodDeleted demo-3"},
 		{"failures make it rest", []poolChange{cordons(1, 2), failedAgo(5 * time.Second)}, ""},
 		{"for a while", []poolChange{cordons(1, 2), failedAgo(6 * time.Second)}, "NodeDrain demo-3"},
 		{"a majority on its node", []poolChange{shares}, "NodeShared demo-3"},
