@@ -47,11 +47,26 @@ func (r *Record) mayLackPrimary(from, until time.Duration) bool {
 	return r.anyFault(from, until, func(f Fault) bool { return f.isCrash() || (isDeleted && len(f.Lags) > 0) })
 }
 
+// blameBegins returns how far back faults explain what happens at a moment. A wait that the oracle demands is part of its fault.
+func (r *Record) blameBegins(at, lasts time.Duration) time.Duration {
+	from := at - lasts
+	for _, gap := range r.gaps() {
+		if gap.from < from && from < gap.until && r.mustAsk(span{from, from}, gap.from) {
+			return gap.from
+		}
+	}
+	return from
+}
+
+func (r *Record) mustAsk(w span, lastWrite time.Duration) bool {
+	return oracle.Owes(r.truth(w, lastWrite)).Verdict == oracle.Ask
+}
+
 // windows calls found for each window of a length in which no write was acknowledged, until found has a violation.
-func (r *Record) windows(length time.Duration, found func(span) *Violation) *Violation {
+func (r *Record) windows(length time.Duration, found func(w span, lastWrite time.Duration) *Violation) *Violation {
 	for _, gap := range r.gaps() {
 		for from := gap.from; from+length <= gap.until; from += judgeStep {
-			if v := found(span{from, from + length}); v != nil {
+			if v := found(span{from, from + length}, gap.from); v != nil {
 				return v
 			}
 		}
@@ -123,10 +138,9 @@ func (r *Record) patience() time.Duration {
 
 // waitWithoutCommand finds a long outage in which the oracle wants the cluster to ask, and the status named no way out.
 func (r *Record) waitWithoutCommand() *Violation {
-	return r.windows(r.patience(), func(w span) *Violation {
-		mustAsk := oracle.Owes(r.truth(w, w.from)).Verdict == oracle.Ask
+	return r.windows(r.patience(), func(w span, lastWrite time.Duration) *Violation {
 		waitsForMemory := r.anyFault(w.from, w.until, func(f Fault) bool { return f.FillsMemory })
-		if !mustAsk || waitsForMemory || !r.throughout(w, func(s Status) bool { return !s.namesWayOut() }) {
+		if !r.mustAsk(w, lastWrite) || waitsForMemory || !r.throughout(w, func(s Status) bool { return !s.namesWayOut() }) {
 			return nil
 		}
 		return broken(WayOut, w.until, "no write is accepted, and the status names no way out: %s", r.statusAt(w.until).Message)
@@ -202,7 +216,8 @@ func (r *Record) readerError() *Violation {
 		if q.Client != Reader || q.Outcome == Answered {
 			continue
 		}
-		if !r.anyFault(q.Sent-blameLasts, q.Ended, func(f Fault) bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }) {
+		isCause := func(f Fault) bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }
+		if !r.anyFault(r.blameBegins(q.Sent, blameLasts), q.Ended, isCause) {
 			return broken(NoHanging, q.Ended, "a reader got an error, although no instance was impaired: %s", q.Error)
 		}
 	}
@@ -213,7 +228,7 @@ func (r *Record) readerError() *Violation {
 func (r *Record) writerTurnedAway() *Violation {
 	for _, q := range r.Requests {
 		turnedAway := strings.HasPrefix(q.Error, "READONLY") || strings.HasSuffix(q.Error, syscall.ECONNREFUSED.Error())
-		if q.Client == AtService && turnedAway && !r.mayLackPrimary(q.Sent-r.allowing(blameLasts), q.Ended) {
+		if q.Client == AtService && turnedAway && !r.mayLackPrimary(r.blameBegins(q.Sent, r.allowing(blameLasts)), q.Ended) {
 			return broken(NoHanging, q.Ended, "a writer was turned away, although no instance was impaired: %s", q.Error)
 		}
 	}
@@ -222,7 +237,7 @@ func (r *Record) writerTurnedAway() *Violation {
 
 func (r *Record) healthyInOutage() *Violation {
 	limit := r.allowing(statusLag)
-	return r.windows(limit, func(w span) *Violation {
+	return r.windows(limit, func(w span, _ time.Duration) *Violation {
 		if !r.statusAt(w.until).healthy() || !r.statusAt(w.until-judgeStep*4).healthy() {
 			return nil
 		}
@@ -250,7 +265,7 @@ func (r *Record) needlessFailover() *Violation {
 			blocks := f.Effect == CutOff && r.Episode.Kind.NeedsReplicas()
 			return f.Planned || blocks || slices.Contains(f.Impairs, s.Replaced)
 		}
-		if !r.anyFault(s.At-r.allowing(blameLasts), s.At, isCause) {
+		if !r.anyFault(r.blameBegins(s.At, r.allowing(blameLasts)), s.At, isCause) {
 			return broken(TrueStatus, s.At, "the healthy primary %s was replaced", s.Replaced)
 		}
 	}

@@ -81,6 +81,10 @@ func TestTheJudge(t *testing.T) {
 	deleted := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}, Effect: Evicted}
 	slowServices := Fault{Until: 50 * s, RoutingDelay: 10 * s}
 	announced := Fault{From: 30 * s, Until: 30 * s, Notice: 20 * s, Impairs: []string{"a", "c"}, Effect: PoweredOff}
+	poweredOff := func(instances ...string) Fault {
+		return Fault{From: struck, Until: struck + 2*s, Impairs: instances, Effect: PoweredOff}
+	}
+	twoKilled := Fault{From: struck, Until: struck + 2*s, Impairs: []string{"a", "c"}, Effect: Killed}
 	refusedWriter := Request{Client: AtService, Sent: 12 * s, Ended: 12 * s, Outcome: Refused, Error: "READONLY You can't write"}
 	replicasKilledAt := func(at time.Duration) Fault {
 		return Fault{From: at, Until: at, Impairs: []string{"b", "c"}, Effect: Killed}
@@ -151,6 +155,14 @@ func TestTheJudge(t *testing.T) {
 		{"a primary that keeps its role without replicas", story("quorum", 35*s, allCutOff).changed(func(r *Record) {
 			r.Statuses = []Status{{Phase: "Healthy", Primary: "a"}, {At: struck, Phase: "Unavailable", Primary: "a", Message: command}}
 		}), WritesReturn},
+		{"a wait for consent long after two nodes have their power back", story("max-loss", 48*s, poweredOff("a", "c")).changed(advises).
+			with(Request{Client: Reader, Sent: 55 * s, Ended: 55 * s, Outcome: Refused}), ""},
+		{"which has to name its command", story("max-loss", 48*s, poweredOff("a", "c")).changed(advises).changed(func(r *Record) {
+			r.Statuses = slices.Insert(r.Statuses, 2, Status{At: 30 * s, Phase: "Unavailable"})
+		}), WayOut},
+		{"no such wait if only the primary has lost its power", story("max-loss", 30*s, poweredOff("a")).changed(advises), WritesReturn},
+		{"or if the primary's AOF is intact", story("max-loss", 30*s, twoKilled).changed(advises), WritesReturn},
+		{"or in plain Async", story("async", 30*s, poweredOff("a", "c")).changed(advises), WritesReturn},
 		{"volumes that only need a new mount", story("async", 48*s, allShutDown).changed(advises), WritesReturn},
 		{"an eviction that stops the writes", story("quorum", 30*s, drained, oneHung).changed(advises), WritesReturn},
 		{"unless the disk has only just begun to hang", story("quorum", 30*s, drained, justHung).changed(advises), ""},

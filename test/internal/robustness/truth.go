@@ -65,6 +65,9 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 		if f.Effect != Drained {
 			state = f.appliedTo(state, w, r.aftermath(f, w, state.PodStart))
 		}
+		if r.isUnmended(f, w, lastWrite) {
+			state = f.forgottenIn(state)
+		}
 	}
 	for _, f := range r.Faults {
 		if f.Effect != Drained {
@@ -79,6 +82,34 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 		}
 	}
 	return state
+}
+
+// isUnmended reports whether a crash has ended processes, and no write and no failover has followed until a span. What the crash
+// has made instances forget then still counts, however long ago they came back.
+func (r *Record) isUnmended(f Fault, w span, lastWrite time.Duration) bool {
+	hasSameEpoch := r.statusAt(f.From).Epoch == r.statusAt(w.from).Epoch
+	return f.isCrash() && f.endsProcess() && f.overlaps(lastWrite, w.until) && hasSameEpoch
+}
+
+// forgottenIn returns a state in which the processes that the fault strikes have ended once.
+func (f Fault) forgottenIn(state oracle.State) oracle.State {
+	state.Instances = slices.Clone(state.Instances)
+	for n, i := range state.Instances {
+		if f.strikes(i.Name) {
+			f.forget(&state, n)
+		}
+	}
+	return state
+}
+
+// forget takes from the nth instance what ends with its process: the primary's role, and the certainty that it has all that it
+// has acknowledged.
+func (f Fault) forget(state *oracle.State, n int) {
+	i, isPrimary := &state.Instances[n], n == 0
+	state.Leads = state.Leads && (!isPrimary || f.Planned)
+	if !isPrimary || f.Effect == PoweredOff || f.Effect == VolumeLost {
+		i.Forgot = max(i.Forgot, f.From)
+	}
 }
 
 // precedesVerdictOnDisk reports whether an instance was taken away so soon after a disk began to hang that nobody could know of it.
@@ -110,10 +141,7 @@ func (f Fault) apply(state *oracle.State, n int, w span, inForce bool) {
 	}
 	if exits {
 		i.Process = max(i.Process, oracle.Restarts)
-		state.Leads = state.Leads && (!isPrimary || f.Planned)
-		if !isPrimary || f.Effect == PoweredOff || f.Effect == VolumeLost {
-			i.Forgot = max(i.Forgot, f.From)
-		}
+		f.forget(state, n)
 	}
 	if exits && state.HandOn > 0 && !f.Planned {
 		i.Has, i.Synced = oracle.NoData, oracle.NoData // ephemeral storage has no AOF
