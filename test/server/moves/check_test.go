@@ -16,7 +16,10 @@ var checkedMoves = flag.Int("checked-moves", 2, "how many moves TestChecksAgreeI
 func TestChecksAgreeInEachPhaseOfAMove(t *testing.T) {
 	set, source, target := start(t, shards.Options{Replicas: 1, Direct: true})
 	repeat(source.Client(), 5000, "'set','{b}'..i,string.rep('v',100)")
-	stop := writeUntil(t, set.ClusterClient(), 1, func(p redis.Pipeliner) {
+	// The slots move back and forth faster than go-redis' pause before a redirect, so each redirect could arrive too late.
+	writer := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{source.Address()}, MinRetryBackoff: -1, MaxRetryBackoff: -1})
+	t.Cleanup(func() { _ = writer.Close() })
+	stop := writeUntil(t, writer, 1, func(p redis.Pipeliner) {
 		for i := range 20 {
 			p.Incr(t.Context(), fmt.Sprint("counter", i))
 			p.HIncrBy(t.Context(), "{b}hash", fmt.Sprint(i), 1)
