@@ -96,9 +96,7 @@ func (el election) catchUpStep() (Step, bool) {
 	}
 	for _, goes := range waiting {
 		lacking, awaited := rd.shortfall(goes)
-		lagging := slices.DeleteFunc(awaited, func(m Member) bool {
-			return !rd.receives(m) || el.now.Sub(m.View.BootHeardAt) < catchUpPatience
-		})
+		lagging := slices.DeleteFunc(awaited, func(m Member) bool { return !rd.receives(m) || el.mayCatchUpUnaided(m) })
 		if lacking == 0 || len(lagging) < lacking {
 			continue
 		}
@@ -111,6 +109,15 @@ func (el election) catchUpStep() (Step, bool) {
 		return step, true
 	}
 	return Step{}, false
+}
+
+// mayCatchUpUnaided reports whether a replica that has just started, and receives the stream, may catch up within catchUpPatience.
+// The replica cannot if even its peak speed would not fetch in that time what it lacks already.
+func (el election) mayCatchUpUnaided(m Member) bool {
+	hasJustStarted := el.now.Sub(m.View.BootHeardAt) < catchUpPatience
+	speed := m.View.Peak.Highest()
+	isTooSlow := speed != nil && *speed > 0 && float64(*el.facts.lagOf(m)) > *speed*catchUpPatience.Seconds()
+	return hasJustStarted && !isTooSlow
 }
 
 // heldInUpdate returns the outdated replicas, if only lag keeps the update from replacing one of them.

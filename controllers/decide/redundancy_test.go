@@ -187,6 +187,18 @@ func TestThePrimaryMovesOnlyToABetterNode(t *testing.T) {
 		second := o.Members[1].View.Status
 		second.Offset = new(*second.Offset - 1)
 	}
+	// The third instance has just come back, and lacks 17 MB.
+	thirdFetches := func(bytesPerSecond ...float64) poolChange {
+		return func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			primary, second, third := &o.Members[0].View, &o.Members[1].View, &o.Members[2].View
+			primary.Status.Offset = new(*primary.Status.Offset + 17e6)
+			second.Status.Offset = primary.Status.Offset
+			third.BootHeardAt = ago(time.Second)
+			for _, rate := range bytesPerSecond {
+				third.Peak.Note(rate, testNow)
+			}
+		}
+	}
 	const lag = 9 * time.Second
 	for _, tt := range []struct {
 		name    string
@@ -210,7 +222,11 @@ func TestThePrimaryMovesOnlyToABetterNode(t *testing.T) {
 		{"lag holds up the drain of all nodes", []poolChange{cordons(1, 2, 3), lagsOf(lag, lag/2)}, "NodeDrain catch-up demo-3"},
 		{"or that of the replica that keeps up", []poolChange{cordons(2), lagsOf(0, lag)}, "NodeDrain catch-up demo-3"},
 		{"or an update", []poolChange{outdated, lagsOf(0, lag)}, "RollingUpdate catch-up demo-3"},
-		{"but not that of the one that lags", []poolChange{cordons(3), lagsOf(0, lag)}, ""},
+		{"a new process may catch up unaided", []poolChange{cordons(2), lagsOf(0, lag), thirdFetches(50e6)}, ""},
+		{"also while its speed is unknown", []poolChange{cordons(2), lagsOf(0, lag), thirdFetches()}, ""},
+		{"or before its first bytes", []poolChange{cordons(2), lagsOf(0, lag), thirdFetches(0)}, ""},
+		{"but not over a slow link", []poolChange{cordons(2), lagsOf(0, lag), thirdFetches(0, 200e3)}, "NodeDrain catch-up demo-3"},
+		{"lag does not hold up the drain of the one that lags", []poolChange{cordons(3), lagsOf(0, lag)}, ""},
 		{"lag alone throttles nothing", []poolChange{lagsOf(0, lag)}, ""},
 		{"no switchover to a cordoned node", []poolChange{cordons(2), annotated(v1alpha1.AnnotationSwitchover, "demo-2")}, ""},
 	} {
