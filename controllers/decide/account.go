@@ -167,10 +167,23 @@ func (old OldPrimary) lastWrite(v View, b Ballot, filesSuffice bool) int64 {
 		return unlimited
 	}
 	isIntact := st.Intact || (filesSuffice && st.FilesIntact)
-	if isIntact && !v.rolledBack(b.Lineage) && b.Lineage.ID != "" && st.History.ReplicationID == b.Lineage.ID {
+	if isIntact && !v.rolledBack(b.Lineage) && old.hasOwnData(v, b.Lineage) {
 		return *st.LastWriteOffset()
 	}
 	return unlimited
+}
+
+// hasOwnData reports whether a restarted old primary has at least the data that it was elected with. A process that has ended around
+// its promotion leaves data that ends exactly there. So may an old snapshot of the volume, which the watermark shows only if this
+// operator has heard that process.
+func (old OldPrimary) hasOwnData(v View, l Lineage) bool {
+	st := v.Status
+	standing := l.standingOf(st.InstanceID, st.History, *st.Offset)
+	if standing != StandingBefore {
+		return standing.Eligible()
+	}
+	wasNeverFollowed, wasWatched := l.ID == "", lastStatusOf(v, old.BootID) != nil
+	return *st.Offset == l.PreviousThrough && (wasNeverFollowed || wasWatched)
 }
 
 // mayReturn reports whether an instance is no candidate yet, but may become one with its data.

@@ -50,9 +50,28 @@ func restored(m *Member, offset int64) {
 	m.View.NoteLog(st)
 }
 
+// restartedAroundPromotion restarts all instances after the primary was elected with 10 bytes of history G. The operator has stored
+// heardID as the new history, and the primary's log is intact.
+func restartedAroundPromotion(heardID string, logged instance.History, offset int64) func(*v1alpha1.LockstepCluster, *Observation) {
+	return func(c *v1alpha1.LockstepCluster, o *Observation) {
+		c.Status.ReplicationID, c.Status.PreviousReplicationID, c.Status.PreviousValidThrough = heardID, "G", new(int64(10))
+		elected := *o.Members[0].View.Status
+		elected.Offset, o.Members[0].View.LastBoot = new(int64(10)), &elected
+		for i := range o.Members {
+			restartedWithLess(&o.Members[i])
+			st := o.Members[i].View.Status
+			st.Role, st.History, st.Offset = instance.RoleUnassigned, instance.History{ReplicationID: "G"}, new(int64(9))
+		}
+		primary := &o.Members[0].View
+		primary.HeardAt, primary.LostAt = testNow, primary.BootHeardAt
+		primary.Status.Intact, primary.Status.History, primary.Status.Offset = true, logged, &offset
+	}
+}
+
 // TestQuorumWritesSurvive: an election goes on only if one of those that hold the last
 // acknowledged write takes part.
 func TestQuorumWritesSurvive(t *testing.T) {
+	takenOver, begun := instance.History{ReplicationID: "G"}, instance.History{ReplicationID: "N", SecondReplicationID: "G"}
 	for _, tt := range []struct {
 		name   string
 		change func(*v1alpha1.LockstepCluster, *Observation)
@@ -105,6 +124,14 @@ func TestQuorumWritesSurvive(t *testing.T) {
 			o.Members[0].View.HeardAt, o.Members[0].View.LostAt = testNow, o.Members[0].View.BootHeardAt
 			o.Members[0].View.Status.Intact = true
 		}, StepElect, ""},
+		{"also if they ended before its promotion", restartedAroundPromotion("", takenOver, 10), StepElect, ""},
+		{"or before its new history was heard", restartedAroundPromotion("", begun, 12), StepElect, ""},
+		{"or before that history was in its log", restartedAroundPromotion("N", takenOver, 10), StepElect, ""},
+		{"not with less than it was elected with", restartedAroundPromotion("", takenOver, 9), StepWait, "demo-1 was restarted"},
+		{"nor with what may be an old snapshot of the volume", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			restartedAroundPromotion("N", takenOver, 10)(c, o)
+			o.Members[0].View.LastBoot = nil
+		}, StepWait, "demo-1 was restarted"},
 		{"not when the primary's volume has gone back in time", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			restored(&o.Members[0], 10)
 			restartedWithLess(&o.Members[1])

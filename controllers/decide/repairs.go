@@ -56,10 +56,12 @@ func (uk upkeep) nextBackedOff() *PodDeletion {
 
 // sharedMemoryIsSpare reports whether the acknowledged writes in the pod of a server that has exited are elsewhere too.
 func (uk upkeep) sharedMemoryIsSpare(exited Member) bool {
-	if uk.facts.primaryActs() || uk.facts.keepsQuorum() { // in mode Quorum, the primary's replies wait for the AOF's file
+	old := uk.facts.oldPrimary().Name
+	// In mode Quorum, the primary's replies wait for the AOF's file. What it has received as a replica has not waited.
+	fileHasAll := uk.facts.keepsQuorum() && (exited.Name != old || !uk.lineage.takeoverMayBeInMemory(exited.View.Status))
+	if uk.facts.primaryActs() || fileHasAll {
 		return true
 	}
-	old := uk.facts.oldPrimary().Name
 	return slices.ContainsFunc(uk.obs.Members, func(m Member) bool {
 		if !uk.facts.isUp(m) {
 			return false
@@ -71,6 +73,15 @@ func (uk upkeep) sharedMemoryIsSpare(exited Member) bool {
 		// The primary hands each write to its replicas before it replies, so a replica that keeps up has them all.
 		return hasItsWrites && !restarted(m)
 	})
+}
+
+// takeoverMayBeInMemory reports whether, by the last status of a new primary, the end of the data that it was elected with may
+// still wait in shared memory. A sync ends that, and so does the primary's first write.
+func (l Lineage) takeoverMayBeInMemory(st *instance.Status) bool {
+	if st == nil || st.Log == nil || st.Offset == nil {
+		return false
+	}
+	return st.Log.SyncedOffset < l.PreviousThrough && *st.LastWriteOffset() <= l.PreviousThrough
 }
 
 // needsRemount reports whether an instance's file system has shut down, by the word of its server or by its exit status.

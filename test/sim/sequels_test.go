@@ -77,6 +77,35 @@ func allKeepCrashing(seed uint64) *world {
 	return w
 }
 
+// allCrashAroundAPromotion kills the primary, and the replicas once a successor is committed: before its promotion, or before the
+// operator has stored its new history. All AOFs are intact, so nobody is asked. The disaster strikes twice.
+func allCrashAroundAPromotion(seed uint64) *world {
+	w, _, _ := newHealthyWorld([]string{"quorum", "max-loss"}[seed%2], seed)
+	defer w.end()
+	for round := 0; round < 2 && w.broken == ""; round++ {
+		primary, epoch := w.clients.primary, w.api.cluster.Status.Epoch
+		primary.killForgetting()
+		successor := func() int {
+			return slices.IndexFunc(w.servers, func(s *server) bool { return s.name == w.clients.committed[uint64(epoch+1)] })
+		}
+		awaitsPromotion := seed%4 < 2
+		if !w.runUntil(func() bool { return successor() >= 0 && (!awaitsPromotion || w.servers[successor()].node.Leads()) }) {
+			w.fail("no successor was committed")
+		}
+		for _, s := range w.servers {
+			if s != primary {
+				s.killForgetting()
+			}
+		}
+		w.mustServe(podStart+time.Minute, "all servers were killed around a promotion")
+		w.mustSoon("recover", w.isWhole)
+		if lost := w.acknowledgedAndLost(); lost > 0 {
+			w.fail("G17: %d acknowledged writes are lost, although only processes were killed", lost)
+		}
+	}
+	return w
+}
+
 // storageFailsAgain shuts all file systems down, and again as soon as the cluster has recovered. The age of the pods holds no write up.
 // With even seeds the replicas have already written all that they have got, and find out only at their next sync.
 func storageFailsAgain(seed uint64) *world {
@@ -317,7 +346,7 @@ func TestOneFaultAfterAnother(t *testing.T) {
 		"a power loss under a bound": powerLossUnderBound, "a joining replica is deleted": joiningReplicaIsDeleted,
 		"the fresh replica restarts": freshReplicaRestarts, "the successor is lost": successorIsLost,
 		"the last voter loses its node": lastVoterLosesItsNode, "the primary returns empty": primaryReturnsEmpty,
-		"the storage fails again": storageFailsAgain,
+		"the storage fails again": storageFailsAgain, "all crash around a promotion": allCrashAroundAPromotion,
 	}
 	for _, name := range sortedKeys(stories) {
 		t.Run(name, func(t *testing.T) { playSeeds(t, *sequelSeeds, stories[name]) })
