@@ -127,7 +127,12 @@ func TestQuorumWritesSurvive(t *testing.T) {
 		{"also if they ended before its promotion", restartedAroundPromotion("", takenOver, 10), StepElect, ""},
 		{"or before its new history was heard", restartedAroundPromotion("", begun, 12), StepElect, ""},
 		{"or before that history was in its log", restartedAroundPromotion("N", takenOver, 10), StepElect, ""},
-		{"not with less than it was elected with", restartedAroundPromotion("", takenOver, 9), StepWait, "demo-1 was restarted"},
+		{"not if its election has needed a consent", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			restartedAroundPromotion("", takenOver, 10)(c, o)
+			c.Annotations = map[string]string{v1alpha1.AnnotationAcceptLoss: "0"}
+			c.Status.Failover = &v1alpha1.FailoverProgress{Epoch: 1, Phase: v1alpha1.FailoverPromoting, From: "demo-2", Candidate: "demo-1"}
+		}, StepWait, "demo-1 was restarted"},
+		{"nor with less than it was elected with", restartedAroundPromotion("", takenOver, 9), StepWait, "demo-1 was restarted"},
 		{"nor with what may be an old snapshot of the volume", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			restartedAroundPromotion("N", takenOver, 10)(c, o)
 			o.Members[0].View.LastBoot = nil
