@@ -147,13 +147,16 @@ func (el election) betterTarget(a, b Member) bool {
 	if paced := el.facts.catchingUp(); paced == a.Name || paced == b.Name {
 		return paced == a.Name // the pacing would begin anew with each change of the target
 	}
-	if rd := redundancyOf(el.facts); rd.isCrowded(a) != rd.isCrowded(b) {
+	rd := redundancyOf(el.facts)
+	if rd.isCrowded(a) != rd.isCrowded(b) {
 		return !rd.isCrowded(a)
 	}
 	if slow := a.View.Status.DiskVerdict() == instance.DiskSlow; slow != (b.View.Status.DiskVerdict() == instance.DiskSlow) {
 		return !slow
 	}
-	if failed := el.failedAsPrimary(a); failed != el.failedAsPrimary(b) {
+	// A suspicion is not worth a catch-up, during which a primary without a disk accepts no write.
+	bothKeepUp := max(rd.lagTime(a), rd.lagTime(b)) < instance.LagStep
+	if failed := el.failedAsPrimary(a); bothKeepUp && failed != el.failedAsPrimary(b) {
 		return !failed
 	}
 	return *a.View.Status.Offset > *b.View.Status.Offset

@@ -213,6 +213,8 @@ func TestThePrimaryMovesOnlyToABetterNode(t *testing.T) {
 		{"nor to one that no replica reached", []poolChange{cordons(1, 2), after(v1alpha1.FailoverPrimaryBlocked)}, ""},
 		{"but past it", []poolChange{cordons(1), thirdIsAhead, after(v1alpha1.FailoverPrimaryBlocked)}, "NodeDrain demo-2"},
 		{"also when it has to go", []poolChange{deleted, thirdIsAhead, after(v1alpha1.FailoverPrimaryBlocked)}, "PodDeleted demo-2"},
+		{"unless the other lags", []poolChange{deleted, thirdIsAhead, lagsOf(lag, 0), after(v1alpha1.FailoverStorageFailed)},
+			"PodDeleted demo-3"},
 		{"otherwise to the one ahead", []poolChange{deleted, thirdIsAhead, after(v1alpha1.FailoverSwitchover)}, "PodDeleted demo-3"},
 		{"failures make it rest", []poolChange{cordons(1, 2), failedAgo(5 * time.Second)}, ""},
 		{"for a while", []poolChange{cordons(1, 2), failedAgo(6 * time.Second)}, "NodeDrain demo-3"},
