@@ -203,7 +203,8 @@ func TestLeftoversOfOneNodeLoseAgainstTheArchive(t *testing.T) {
 	}
 	eventually(t, settle, "the loss of the primary", func() (bool, string) {
 		st := c.get().Status
-		return st.Epoch > lc.Status.Epoch, string(st.Phase)
+		// An election begins only if the primary has lived to hand over. Otherwise the cluster waits for the stale instance.
+		return st.Epoch > lc.Status.Epoch || st.Phase == v1alpha1.PhaseStalled, string(st.Phase)
 	})
 	tool(t, "node", "poweron", node)
 	eventually(t, 2*settle, "the restore", func() (bool, string) {
