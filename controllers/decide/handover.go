@@ -155,7 +155,7 @@ func (el election) betterTarget(a, b Member) bool {
 		return !slow
 	}
 	// A suspicion is not worth a catch-up, during which a primary without a disk accepts no write.
-	bothKeepUp := max(rd.lagTime(a), rd.lagTime(b)) < instance.LagStep
+	bothKeepUp := rd.keepsUp(a) && rd.keepsUp(b)
 	if failed := el.failedAsPrimary(a); bothKeepUp && failed != el.failedAsPrimary(b) {
 		return !failed
 	}

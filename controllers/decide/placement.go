@@ -70,7 +70,7 @@ func (el election) betterNode() (target string, reason v1alpha1.FailoverReason) 
 		return "", ""
 	}
 	return el.bestTargetOf(func(m Member) bool {
-		return isFit(m) && !rd.isCrowded(m) && rd.lagTime(m) < instance.LagStep
+		return isFit(m) && !rd.isCrowded(m) && rd.keepsUp(m)
 	}), v1alpha1.FailoverNodeShared
 }
 
