@@ -439,6 +439,10 @@ type FailoverProgress struct {
 	// acknowledgedWritesKept: the candidate holds every acknowledged write, by the quorum.
 	// +optional
 	AcknowledgedWritesKept bool `json:"acknowledgedWritesKept,omitempty"`
+	// electedByConsent: the last committed primary, which has not taken the role, was elected after a
+	// person had accepted a loss. Its data then proves nothing about the acknowledged writes.
+	// +optional
+	ElectedByConsent bool `json:"electedByConsent,omitempty"`
 	// fromEpoch is the epoch in which the old primary was committed.
 	// +optional
 	FromEpoch int64 `json:"fromEpoch,omitempty"`

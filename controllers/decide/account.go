@@ -64,8 +64,8 @@ func (el election) drawUp(b Ballot, members []Member) account {
 		from = supposed // a busy one could not obey a fence
 	}
 	a := account{end: old.lastWrite(from.View, b, false), promisedEnd: old.lastWrite(from.View, b, true)}
-	if el.awaitsPromotionByConsent() {
-		a.promisedEnd = unlimited
+	if f := el.status.Failover; f != nil && f.ElectedByConsent {
+		a.promisedEnd = unlimited // that primary may lack acknowledged writes, and a consent holds for one election only
 	}
 	for _, m := range members {
 		c := b.assess(m, true)
@@ -81,13 +81,6 @@ func (el election) drawUp(b Ballot, members []Member) account {
 		a.holdings = append(a.holdings, h)
 	}
 	return a
-}
-
-// awaitsPromotionByConsent reports whether the committed primary was elected because a person has accepted a loss. Its data then says
-// nothing about the acknowledged writes, and the consent holds for one election only.
-func (el election) awaitsPromotionByConsent() bool {
-	f := el.status.Failover
-	return f != nil && !f.Electing() && el.facts.lossAccepted(OldPrimary{Epoch: uint64(f.FromEpoch)})
 }
 
 // boundData fills in the least and the most that an instance may hold.

@@ -129,8 +129,9 @@ func TestQuorumWritesSurvive(t *testing.T) {
 		{"or before that history was in its log", restartedAroundPromotion("N", takenOver, 10), StepElect, ""},
 		{"not if its election has needed a consent", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			restartedAroundPromotion("", takenOver, 10)(c, o)
-			c.Annotations = map[string]string{v1alpha1.AnnotationAcceptLoss: "0"}
-			c.Status.Failover = &v1alpha1.FailoverProgress{Epoch: 1, Phase: v1alpha1.FailoverPromoting, From: "demo-2", Candidate: "demo-1"}
+			c.Status.Failover = &v1alpha1.FailoverProgress{
+				Epoch: 1, Phase: v1alpha1.FailoverPromoting, From: "demo-2", Candidate: "demo-1", ElectedByConsent: true,
+			}
 		}, StepWait, "demo-1 was restarted"},
 		{"nor with less than it was elected with", restartedAroundPromotion("", takenOver, 9), StepWait, "demo-1 was restarted"},
 		{"nor with what may be an old snapshot of the volume", func(c *v1alpha1.LockstepCluster, o *Observation) {
@@ -170,6 +171,26 @@ func TestQuorumWritesSurvive(t *testing.T) {
 				t.Errorf("it waits because of %s", step.Why)
 			}
 		})
+	}
+}
+
+func TestAnElectionByConsentIsRememberedUntilTheNextCommit(t *testing.T) {
+	c, obs := quorumCluster()
+	electing(c)
+	commit := func(name string) {
+		choice := &Choice{Name: name, History: "H", Offset: 900, Standing: StandingSame}
+		c = Committed(c, Step{Choice: choice}, obs, testNow, testNow)
+	}
+	c.Annotations = map[string]string{v1alpha1.AnnotationAcceptLoss: "1"}
+	commit("demo-2")
+	c.Annotations = nil
+	c = Elected(c, Step{Epoch: 3, Since: testNow}, obs, testNow)
+	if !c.Status.Failover.ElectedByConsent {
+		t.Error("the next election does not know that demo-2 was elected by consent")
+	}
+	commit("demo-3")
+	if c.Status.Failover.ElectedByConsent {
+		t.Error("demo-3 counts as elected by consent, although nobody has given another one")
 	}
 }
 

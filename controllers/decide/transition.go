@@ -55,7 +55,7 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 	f.Steps.ElectedMillis = millisSince(step.Since, now)
 	carryLoss(st.Failover, f)
 	if unfinished := st.Failover; unfinished != nil {
-		f.KeepOffset = unfinished.KeepOffset
+		f.KeepOffset, f.ElectedByConsent = unfinished.KeepOffset, unfinished.ElectedByConsent
 	}
 	st.Bootstrap, st.Standby = rp.bootstrapAfter(), rp.standbyAfter()
 	if st.Access == "" && st.Epoch == 0 {
@@ -145,7 +145,8 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	if kept := rp.election.offsetToKeep(); kept != nil {
 		f.KeepOffset = new(min(*kept, offset)) // a person may have accepted the loss of the rest
 	}
-	f.AcknowledgedWritesKept = rp.facts.keepsQuorum() && !rp.facts.lossAccepted(rp.facts.oldPrimary()) && choice.Standing.Eligible() &&
+	f.ElectedByConsent = rp.facts.lossAccepted(rp.facts.oldPrimary())
+	f.AcknowledgedWritesKept = rp.facts.keepsQuorum() && !f.ElectedByConsent && choice.Standing.Eligible() &&
 		f.LostBefore == nil && !f.LostBeforeUnknown
 	st.Ancestors, st.Recovery, st.SlotFloor = rp.source.ancestorsAfter(choice), rp.recoveryAfter(choice), floorAfter(c, choice)
 	f.Candidate, f.CandidateInstanceID, f.CandidateOffset = choice.Name, choice.InstanceID, &offset

@@ -4275,6 +4275,11 @@ spec:
                       was chosen, in bytes.
                     format: int64
                     type: integer
+                  electedByConsent:
+                    description: |-
+                      electedByConsent: the last committed primary, which has not taken the role, was elected after a
+                      person had accepted a loss. Its data then proves nothing about the acknowledged writes.
+                    type: boolean
                   epoch:
                     description: epoch that the change takes place in; equal to status.epoch.
                     format: int64
