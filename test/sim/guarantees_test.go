@@ -262,7 +262,7 @@ var faultPlantings = map[string][][2]string{
 		{`&& uk.sharedMemoryIsSpare(m)`, `&& (uk.sharedMemoryIsSpare(m) || planted("shared-memory-goes")) && !planted("back-off-awaited")`},
 	},
 	"controllers/decide/transition.go": {
-		{`f.KeepOffset = unfinished.KeepOffset`, `if !planted("move-forgotten") { $ }`},
+		{`unfinished.KeepOffset, unfinished.ElectedByConsent`, `$; if planted("move-forgotten") { f.KeepOffset = nil }`},
 	},
 	"controllers/decide/ancestors.go": {
 		{`if len(chain) == 0 ||`, `$ planted("short-memory") ||`},
