@@ -39,7 +39,7 @@
 //	feed.go      what one replica is sent, in which order
 //	feeds.go     all of them: at the end of a turn, and once a second
 //	compressed.go  both sides of a compressed link
-//	slow.go      a link that is slower than the writes
+//	slow.go      a link that is slower than the writes. shortcut.go: when a full resync is quicker over it than a partial one
 //	disk.go      what is kept of the stream beyond the end of the process
 //	lease.go     heartbeats, for the lease of a primary in a cluster
 //	quorum.go    how much of the stream enough replicas hold

@@ -87,6 +87,7 @@ type Feed struct {
 	sent    int64               // bytes, before compression
 	frames  *compression.Writer // nil: the link is plain
 	pace    pace
+	catchUp *catchUp // nil: it has what it had missed, or is to fetch that at any speed
 
 	congestion compression.Congestion
 	bulkEnd    int64 // an offset: see inBulk

@@ -68,6 +68,7 @@ func (n *Node) overHardLimit(waiting int64) bool {
 func (f *Feed) dropTooSlow(waiting int64) {
 	f.node.Stats.TooSlow++
 	f.measureEarly()
+	f.decideNextLink(false) // with a shortcut after each drop, it would take full resyncs in a loop
 	f.drop(fmt.Sprintf("%d bytes wait for it, more than client-output-buffer-limit replica allows", waiting))
 }
 
@@ -107,6 +108,7 @@ func (n *Node) tickFeeds() {
 		n.log.Shrink()
 	}
 	n.measureLinks(now)
+	n.watchCatchUps(now)
 	n.renegotiate()
 	n.PlanSnapshot()
 	n.ping(now)

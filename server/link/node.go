@@ -23,6 +23,7 @@ type Node struct {
 	beats         heartbeats
 	compressing   compression.Stream
 	slow          slowLinks
+	verdicts      verdicts
 	quiet         quietEnd
 	quorum        quorum
 	askedForSyncs bool // the replicas were last told that only their disks count
@@ -38,6 +39,8 @@ type Node struct {
 	Guard Guard
 	// WallClock returns the Unix time in milliseconds; nil: this server writes no timestamps.
 	WallClock func() int64
+	// SnapshotSize estimates the bytes of a snapshot; nil: a replica that can continue always does.
+	SnapshotSize func() int64
 
 	// FailingOver is set while FAILOVER waits for its target: the offset has to stand still.
 	FailingOver bool
@@ -86,7 +89,7 @@ func (n *Node) report(change HistoryChange) {
 
 // New makes a Node with an empty stream that follows no primary.
 func New(o Options) *Node {
-	n := &Node{Options: o, leads: o.Leads}
+	n := &Node{Options: o, leads: o.Leads, verdicts: verdicts{}}
 	n.history = replication.NewHistory(n.NewID())
 	return n
 }

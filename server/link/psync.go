@@ -39,7 +39,9 @@ func (f *Feed) PSync(ask replication.Ask) (refusal string) {
 	answer, why := replication.AnswerPSYNC(n.serverState(), ask)
 	switch answer {
 	case replication.AnswerContinue:
-		f.goOn(ask, why)
+		if !f.takeShortcut() {
+			f.goOn(ask, why)
+		}
 	case replication.AnswerFull:
 		if f.archiver && !f.rdbOnly { // it may prefer another server for the snapshot
 			return "ERR The stream cannot be continued (" + why.String() + ")"

@@ -16,6 +16,7 @@
 //	quorum_test.go     the same in quorum mode, and its own mistakes
 //	bound_test.go      durability.maxLoss, and stale replicas. slow_test.go: links and replicas that lag
 //	drains_test.go     planned moves while replicas lag. ways_out_test.go: instances stay away, and a person follows the advice
+//	shortcut_test.go   a replica returns over a slow link, and takes a full resync because that is quicker
 //	availability_test.go       lasting faults, against the oracle. availability_table_test.go: all of them. lasting_test.go: each one
 //	kubelet_test.go    its default back-off. news_test.go: when servers report. sequels_test.go: one fault after another
 //	backups_test.go    the same with a status that goes back to a backup
