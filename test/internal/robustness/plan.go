@@ -250,22 +250,13 @@ func Arrange(plan []Episode, sideBySide int) (independent []Episode, rounds [][]
 			independent = append(independent, e)
 			continue
 		}
-		i := slices.IndexFunc(rounds, func(round []Episode) bool {
-			return len(round) < sideBySide && round[0].shared() == e.shared() && !round[0].playsAlone() && !e.playsAlone()
-		})
+		i := slices.IndexFunc(rounds, func(round []Episode) bool { return len(round) < sideBySide && round[0].shared() == e.shared() })
 		if i < 0 {
 			i, rounds = len(rounds), append(rounds, nil)
 		}
 		rounds[i] = append(rounds[i], e)
 	}
 	return independent, rounds
-}
-
-// playsAlone reports whether other episodes would change the episode's faults. A drained node returns when all episodes of a round
-// have left it or given up, and an evicted instance is away until then. Over slow links, each second of that absence adds more
-// than a second to the next drain, on top of the minute for a volume.
-func (e Episode) playsAlone() bool {
-	return strings.HasPrefix(e.Name(), "slow-links+slow-attach+upgrade-")
 }
 
 // shared names the troubles of an episode that concern every cluster.

@@ -63,15 +63,6 @@ func TestWhatConcernsANodeOrTheOperatorHoldsForAWholeRound(t *testing.T) {
 	}
 }
 
-// The drain of a neighbor was rightly refused for 40 s, and the evicted instance of this episode stayed away for that time too.
-func TestNoNeighborProlongsAnAbsenceThatSlowLinksHaveToMakeUp(t *testing.T) {
-	const slow = "slow-links+slow-attach+upgrade-in-turn+quorum"
-	plan, _ := Plan(1, "replica-pending+upgrade-in-turn,"+slow+",replica-cut+upgrade-in-turn")
-	if _, rounds := Arrange(plan, 3); len(rounds) != 2 || len(rounds[1]) != 1 || rounds[1][0].Name() != slow {
-		t.Errorf("the rounds are %v, want %s alone", rounds, slow)
-	}
-}
-
 func TestATextChoosesASample(t *testing.T) {
 	plan, _ := Plan(1, "")
 	sample := Sample(plan, "one commit", 3)
