@@ -173,10 +173,13 @@ func TestASuccessorHoldsWritesOnlyUntilItIsFollowed(t *testing.T) {
 	awaitClient(t, observer, id, "is held back", heldBack.MatchString)
 	old.follow(2, next)
 	expect(t, writer, "OK")
+	next.verdict(instance.WritesAllowed) // or the last status may still be of the first expiry
 
 	began := time.Now()
 	old.Kill()
-	next.verdict(instance.WritesLeaseExpired)
+	next.until("the lease has expired without a replica", func(st *instance.Status) bool {
+		return st.Writes == instance.WritesLeaseExpired && len(st.Replicas) == 0
+	})
 	reply := writer.Do("SET", "key", "without a lease")
 	if waited := time.Since(began); !refused(reply, "READONLY") || waited > instance.MaxPatienceMillis*time.Millisecond/2 {
 		t.Errorf("after the replica's crash, a write got %v after %v", reply, waited)
