@@ -42,7 +42,7 @@ func (ds dataSource) bestCopy(choice *Choice) copyVerdict {
 		return useVolume
 	case ds.losesAll(choice):
 		return restoreAllDataLost
-	case ds.facts.keepsQuorum() && !ds.facts.lossAccepted(ds.facts.oldPrimary()):
+	case ds.facts.keepsQuorum() && !ds.facts.lossAccepted():
 		return useVolume // mayLose has shown that the choice has every acknowledged write
 	case !ds.mayHoldOwnData(m):
 		return useVolume // a person has put foreign data on the volume, which the archive must not displace
@@ -205,7 +205,7 @@ func (ds dataSource) withoutSuperseded(members []Member) []Member {
 	restored := members[i]
 	return slices.DeleteFunc(slices.Clone(members), func(m Member) bool {
 		if !m.heard() {
-			return ds.facts.lossAccepted(ds.facts.oldPrimary())
+			return ds.facts.lossAccepted()
 		}
 		if ds.facts.excluded(m) && m.Name != restored.Name && m.Name != ds.facts.pardoned() {
 			return true

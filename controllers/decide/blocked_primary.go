@@ -32,7 +32,7 @@ func (el election) replaceBlocked() (Step, bool) {
 	// The primary can follow a successor that reaches it, as in a cluster of five in which one replica does.
 	primaryFollows := !el.facts.diskFails() && slices.ContainsFunc(sound, func(m Member) bool { return !el.facts.isCutOff(m) })
 	othersSuffice := len(sound)+oneIf(primaryFollows) > el.facts.replicasForWrites()
-	if isDue := el.facts.automatic() && othersSuffice && !rests; !isDue && !el.facts.lossAccepted(el.facts.oldPrimary()) {
+	if isDue := el.facts.automatic() && othersSuffice && !rests; !isDue && !el.facts.lossAccepted() {
 		return Step{}, false
 	}
 	step := el.elect(v1alpha1.FailoverPrimaryBlocked, el.facts.pardoned(), el.now)

@@ -80,7 +80,7 @@ func changesServedData(checks *v1alpha1.ConsistencyStatus, m Member) bool {
 // pardoned names the instance that a person wants as the next primary, even if the instance is excluded; empty when nobody is named.
 // The person must also accept the loss, because the switchover annotation alone may date from before the exclusion.
 func (fs facts) pardoned() string {
-	if !fs.lossAccepted(fs.oldPrimary()) {
+	if !fs.lossAccepted() {
 		return ""
 	}
 	return fs.switchoverTarget()

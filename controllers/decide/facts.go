@@ -195,8 +195,8 @@ func (fs facts) wantedSync() int {
 
 // lossAccepted reports whether a person has accepted the loss of writes that only the old primary had. The annotation names the old
 // primary's epoch, so that the consent does not carry over to a later failover.
-func (fs facts) lossAccepted(old OldPrimary) bool {
-	return fs.cluster.Annotations[v1alpha1.AnnotationAcceptLoss] == strconv.FormatUint(old.Epoch, 10)
+func (fs facts) lossAccepted() bool {
+	return fs.cluster.Annotations[v1alpha1.AnnotationAcceptLoss] == strconv.FormatUint(fs.oldPrimary().Epoch, 10)
 }
 
 // saidToBeStopped reports whether a person has vouched that the old primary does not run. Like the consent to a loss, the word

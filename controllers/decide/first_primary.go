@@ -50,7 +50,7 @@ func (el election) firstPrimaryMayLose(chosen Member) waitReason {
 	durability := el.cluster.Spec.Durability
 	recreated := restoring(el.status) || slices.ContainsFunc(el.obs.Members, el.source.leftByEarlierCluster)
 	if !durability.NeedsReplicas() || el.facts.followsOrigin() || !recreated ||
-		el.facts.lossAccepted(el.facts.oldPrimary()) {
+		el.facts.lossAccepted() {
 		return nil
 	}
 	if el.source.hasRestored(chosen) {

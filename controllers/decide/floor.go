@@ -40,7 +40,7 @@ func (b Ballot) withAnyLedger() Ballot {
 // floorIsLost reports whether to stop waiting for an instance that reaches the floor: every instance has been heard and is
 // below the floor, or a person has given up on the unreachable instances. all[i] is the candidate for members[i].
 func (el election) floorIsLost(b Ballot, all []Candidate, members []Member) bool {
-	if el.facts.lossAccepted(el.facts.oldPrimary()) {
+	if el.facts.lossAccepted() {
 		return true
 	}
 	for i, m := range members {

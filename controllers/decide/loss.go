@@ -5,7 +5,7 @@ package decide
 // lossAverted reports whether a person has given the primary up, and the primary has come back instead. The consent
 // then has to be withdrawn, or it would still count when the same primary is lost on another day.
 func (el election) lossAverted(step Step) bool {
-	givenUp := el.facts.lossAccepted(el.facts.oldPrimary()) || el.facts.saidToBeStopped()
+	givenUp := el.facts.lossAccepted() || el.facts.saidToBeStopped()
 	return step.Kind == StepNone && el.facts.primaryActs() && el.status.Failover == nil && givenUp
 }
 

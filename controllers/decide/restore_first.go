@@ -50,5 +50,5 @@ func (el election) withRecovery(step Step) Step {
 // restoresInsteadOfWaiting reports whether an election has no candidate, and a person has given up on the instances
 // that are unreachable.
 func (el election) restoresInsteadOfWaiting(step Step) bool {
-	return step.Why == WhyNoCandidate && el.facts.lossAccepted(el.facts.oldPrimary()) && el.source.mayRestoreNow()
+	return step.Why == WhyNoCandidate && el.facts.lossAccepted() && el.source.mayRestoreNow()
 }

@@ -145,7 +145,7 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	if kept := rp.election.offsetToKeep(); kept != nil {
 		f.KeepOffset = new(min(*kept, offset)) // a person may have accepted the loss of the rest
 	}
-	f.ElectedByConsent = rp.facts.lossAccepted(rp.facts.oldPrimary())
+	f.ElectedByConsent = rp.facts.lossAccepted()
 	f.AcknowledgedWritesKept = rp.facts.keepsQuorum() && !f.ElectedByConsent && choice.Standing.Eligible() &&
 		f.LostBefore == nil && !f.LostBeforeUnknown
 	st.Ancestors, st.Recovery, st.SlotFloor = rp.source.ancestorsAfter(choice), rp.recoveryAfter(choice), floorAfter(c, choice)

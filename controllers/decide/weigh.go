@@ -23,7 +23,7 @@ type weighing struct {
 // Before an election is stored, the old primary may still serve, and the operator has fenced nobody. The only question is then
 // whether the election could end, so the rules that a stored election needs are left out.
 func (el election) weigh(b Ballot, best Candidate, members []Member) *Step {
-	accepted := el.facts.lossAccepted(el.facts.oldPrimary())
+	accepted := el.facts.lossAccepted()
 	w := weighing{
 		account: el.drawUp(b, members), el: el, ballot: b, best: best,
 		accepted: accepted, chosen: accepted || (b.OnlyTarget && best.Name == el.facts.switchoverTarget()),
