@@ -152,7 +152,8 @@ func (p *pass) announceMembers() {
 		}
 		if m.Name != p.Cluster.Status.Primary && now.resyncedUnasked(before) {
 			p.WarnOf(m.Name, "FullResync", "Follow",
-				"%s has needed another full resync: %s; if that happens often, raise spec.replication.backlog", m.Name, lastLinkError(st))
+				"%s has needed another full resync%s. The primary's log has the reason. "+
+					"If the backlog often does not reach back far enough, raise spec.replication.backlog", m.Name, afterLinkError(st))
 		}
 	}
 }
@@ -171,9 +172,9 @@ func seenOf(st *instance.Status) seenMember {
 	return s
 }
 
-func lastLinkError(st *instance.Status) string {
+func afterLinkError(st *instance.Status) string {
 	if st.Upstream.LastError != "" {
-		return "it was disconnected (" + st.Upstream.LastError + ") for longer than the backlog covers"
+		return " after it was disconnected (" + st.Upstream.LastError + ")"
 	}
-	return "it fell further behind than the backlog covers"
+	return ""
 }
