@@ -48,7 +48,7 @@ func (s *Server) initReplication(disk aof.FS) {
 	r.Node, s.managed.machine = s.core.Node(), s.core.Machine()
 	s.managed.relay = relay.New(host, s.core, s.log, &s.managed.running)
 	r.WallClock = func() int64 { return s.clock.UnixMilli }
-	r.SnapshotSize = func() int64 { return int64(s.keyspace.MemoryStats().Entries) }
+	r.SnapshotSize = func() int64 { return int64(s.keyspace.Entries()) }
 	if s.config.Managed {
 		s.core.SetLogin(instance.ReplicationUser, "")
 		s.restoreUsers()

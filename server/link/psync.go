@@ -86,6 +86,7 @@ func (f *Feed) goOn(ask replication.Ask, why replication.Continuation) {
 	}
 	n.Stats.Partial++
 	f.attach()
+	f.measureCatchUp()
 	if inMemory {
 		f.cursor = cursor
 	} else {

@@ -44,14 +44,18 @@ func (f *Feed) decideNextLink(takesShortcut bool) {
 	}
 }
 
+// measureCatchUp begins to measure the partial resync of an instance, unless the instance has a verdict.
+func (f *Feed) measureCatchUp() {
+	n := f.node
+	if _, isDecided := n.verdicts[f.InstanceID()]; !isDecided && f.InstanceID() != "" && n.SnapshotSize != nil {
+		f.catchUp = &catchUp{missedThrough: n.Offset()}
+	}
+}
+
 // takeShortcut begins the full resync for which the last link of a replica was ended, and reports whether it has.
 func (f *Feed) takeShortcut() bool {
 	n := f.node
-	v, isDecided := n.verdicts[f.InstanceID()]
-	if !isDecided && f.InstanceID() != "" && n.SnapshotSize != nil {
-		f.catchUp = &catchUp{missedThrough: n.Offset()}
-	}
-	if !v.takesShortcut {
+	if !n.verdicts[f.InstanceID()].takesShortcut {
 		return false
 	}
 	f.decideNextLink(false) // in case the replica cannot use the snapshot
