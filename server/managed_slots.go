@@ -65,8 +65,13 @@ func (c *conn) movesSlots(spec *command.Spec) bool {
 // shardGate refuses a stranger the stream of a shard, and a snapshot that has hidden keys.
 func (s *Server) shardGate(c *conn) command.ReplyError {
 	if s.shard == nil || !s.config.Managed || c.user.Name() == instance.ReplicationUser || s.feedOf(c).InstanceID() != "" ||
-		c.replica.SnapshotOnly() && s.keyspace.DB(0).HiddenLen() == 0 && !s.managed.mover.Receiving() {
+		c.replica.SnapshotOnly() && !s.mayHideKeys() {
 		return ""
 	}
 	return errShardStream
+}
+
+// mayHideKeys reports whether a snapshot could have keys that clients must not see. Keys that are not yet counted could be such.
+func (s *Server) mayHideKeys() bool {
+	return !s.keyspace.Counted() || s.keyspace.DB(0).HiddenLen() > 0 || s.managed.mover.Receiving()
 }

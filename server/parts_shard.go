@@ -136,6 +136,9 @@ func (h partsHost) SlotsChanged(was, is move.View) {
 	s.core.KeepSyncing()
 	s.keyspace.Shard()
 	s.keyspace.Hide(slots.All().Minus(is.Served))
+	if !s.keyspace.Counted() {
+		s.reactor.After(0, s.storeWork) // DBSIZE and moves depend on the count, so it does not wait for the cron
+	}
 	if len(is.Served.Minus(was.Served)) > 0 {
 		s.observers.Revealed.ChangedMany() // a read would show that the slots are here, which a failover could undo
 	}

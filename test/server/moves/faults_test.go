@@ -1,13 +1,11 @@
 package moves
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/slots/move"
-	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
 )
 
@@ -146,14 +144,7 @@ func TestTheLedgerSharesTheFateOfTheData(t *testing.T) {
 	for _, lose := range []func(){source.Primary.Restart, source.Primary.Replace} { // an old snapshot, then nothing
 		lose()
 		source.Promote(source.Primary)
-		expect(t, source.Client(), "SET b old", "-MOVED", "SET c v", "-CLUSTERDOWN")
-		client := source.Client()
-		servertest.Until(t, "the loaded keys are counted, and hidden", func() error {
-			if size := client.Raw("DBSIZE"); size != ":0\r\n" {
-				return fmt.Errorf("DBSIZE is %q", size)
-			}
-			return nil
-		})
+		expect(t, source.Client(), "SET b old", "-MOVED", "SET c v", "-CLUSTERDOWN", "DBSIZE", ":0")
 		source.Assign(source.Slots.String())
 		expect(t, source.Client(), "SET b old", "-MOVED", "SET c v", "+OK", "DBSIZE", ":1")
 		replicasAgree(t, source)
