@@ -6,6 +6,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/command"
 	"github.com/lockstep-db/lockstep/server/internal/transfer"
+	"github.com/lockstep-db/lockstep/server/store"
 )
 
 const (
@@ -64,14 +65,16 @@ func (c *conn) movesSlots(spec *command.Spec) bool {
 
 // shardGate refuses a stranger the stream of a shard, and a snapshot that has hidden keys.
 func (s *Server) shardGate(c *conn) command.ReplyError {
-	if s.shard == nil || !s.config.Managed || c.user.Name() == instance.ReplicationUser || s.feedOf(c).InstanceID() != "" ||
-		c.replica.SnapshotOnly() && !s.mayHideKeys() {
+	if s.shard == nil || !s.config.Managed || c.user.Name() == instance.ReplicationUser || s.feedOf(c).InstanceID() != "" {
+		return ""
+	}
+	if c.replica.SnapshotOnly() && !mayHideKeys(s.keyspace) && !s.managed.mover.Receiving() {
 		return ""
 	}
 	return errShardStream
 }
 
-// mayHideKeys reports whether a snapshot could have keys that clients must not see. Keys that are not yet counted could be such.
-func (s *Server) mayHideKeys() bool {
-	return !s.keyspace.Counted() || s.keyspace.DB(0).HiddenLen() > 0 || s.managed.mover.Receiving()
+// mayHideKeys reports whether a shard could have keys that clients must not see. Keys that are not yet counted could be such.
+func mayHideKeys(keys *store.Keyspace) bool {
+	return !keys.Counted() || keys.DB(0).HiddenLen() > 0
 }

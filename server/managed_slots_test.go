@@ -17,11 +17,11 @@ func TestLoadedKeysMayBeHiddenUntilTheyAreCounted(t *testing.T) {
 		s.keyspace.DB(0).SetString(key, []byte("v"), 0)
 		s.keyspace.Shard()
 		s.keyspace.Hide(tt.hidden)
-		if !s.mayHideKeys() {
+		if !mayHideKeys(s.keyspace) {
 			t.Errorf("%s: a snapshot is given out before the key is counted", name)
 		}
 		s.storeWork()
-		if got := s.mayHideKeys(); got != tt.isHidden {
+		if got := mayHideKeys(s.keyspace); got != tt.isHidden {
 			t.Errorf("%s: after the count, mayHideKeys is %v", name, got)
 		}
 	}
