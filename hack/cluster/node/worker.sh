@@ -60,7 +60,20 @@ run_worker_proxy() { run_proxy "$NODE"; }
 # run_proxy NAME: kube-proxy, under the name of a node.
 run_proxy() {
 	fill_in kube-proxy.yaml "$1"
+	delete_emptied_chains
 	exec kube-proxy --config=/run/kube-proxy.yaml
+}
+
+# When an endpoint leaves a Service, kube-proxy empties the endpoint's chain, and deletes the chain in a later sync. A kube-proxy
+# that starts in between can take the empty chain for a complete one. If the endpoint returns, its connections are then refused.
+delete_emptied_chains() {
+	local family=ip
+	[[ $IP_FAMILY != IPv6 ]] || family=ip6
+	nft list table "$family" kube-proxy 2>/dev/null |
+		awk -v family="$family" '
+			$1 == "}" && opened ~ /^endpoint-/ { print "delete chain", family, "kube-proxy", opened }
+			{ opened = $1 == "chain" ? $2 : "" }' |
+		nft --file - || true # the first start finds no table
 }
 
 # kube-network-policies judges the first packet of each connection, which it reads from a queue. Its own rules for that
