@@ -120,11 +120,15 @@ func TestPluginBringsLostWritesBack(t *testing.T) {
 	before := c.waitReady()
 	c.routeToReplicas("add", before)
 	c.succeeds("cli "+c.name+" -- SET order:1 paid", "OK")
-	killProcess(c, c.pod(before.Status.Primary)) // before the replicas count as stale
+	// The server is frozen before the replicas count as stale, and is killed only after the failover.
+	// Otherwise the kubelet could restart it in time to lead again, and no write would be lost.
+	primary := c.pod(before.Status.Primary)
+	freezeProcess(c, primary)
 	c.waitStatus("a failover", func(st *v1alpha1.LockstepClusterStatus) bool {
 		return st.Primary != before.Status.Primary && st.Failover == nil
 	})
 	c.routeToReplicas("del", before)
+	killProcess(c, primary)
 	c.waitReady()
 	c.succeeds("cli "+c.name+" -- EXISTS order:1", "^0")
 
