@@ -130,7 +130,9 @@ func (l *Log) rewriteIfDue(p aof.Progress) {
 		return
 	}
 	needed := l.core.BaseWanted() || !p.Complete || fills
-	if needed || (l.logHasGrown(p) && !l.node.RetainsFlushed() && l.baseFits() && !w.precedence.waitsForCheck(l.host.Now())) {
+	// The status reports a failure until a later attempt succeeds, also if the reason for the rewrite has passed.
+	useful := l.logHasGrown(p) || l.core.BaseFailure() != nil
+	if needed || (useful && !l.node.RetainsFlushed() && l.baseFits() && !w.precedence.waitsForCheck(l.host.Now())) {
 		l.host.CancelSnapshot(errBaseGoesFirst)
 		l.core.Rewrite()
 		w.precedence.optional = !needed
@@ -280,7 +282,7 @@ func (l *Log) rewritten(job commit.Job, size, memory int64, err error) {
 	w := &l.rewrite
 	tight, cancelled := w.holds, errors.Is(err, snapshot.ErrCancelled)
 	outcome, retry := err, cancelled
-	if errors.Is(err, errCheckGoesFirst) { // the growth of the AOF asks for it again, behind the check
+	if errors.Is(err, errCheckGoesFirst) { // its reason remains, so it begins again behind the check
 		outcome, retry = l.core.BaseFailure(), false
 	}
 	if !l.core.BaseDone(job, outcome, retry) {

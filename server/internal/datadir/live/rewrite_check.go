@@ -10,7 +10,8 @@ import (
 
 // A rewrite and a consistency check both need the keyspace's cut, and under heavy writes rewrites follow each other
 // without a pause. A replica cannot put a check off, because it must hash at the marker's offset. So a rewrite that
-// only the growth of the AOF has asked for gives way. One that the volume, a user or a failure needs never does.
+// only the growth of the AOF has asked for gives way, as does the repetition of a failed rewrite. One that the volume,
+// a user or an incomplete AOF needs never does.
 
 // rewritePatience is for how long after a rewrite was first put off further checks may begin ahead of it. Otherwise
 // checks in a loop would let the AOF grow without bound.
@@ -20,7 +21,7 @@ var errCheckGoesFirst = fmt.Errorf("%w: a consistency check goes first", snapsho
 
 // precedence is what the rewrites remember of checks.
 type precedence struct {
-	optional bool          // the running rewrite is only for the growth of the AOF
+	optional bool          // the running rewrite may give way
 	checking func() bool   // reports whether the check that goes first still needs the cut; nil: no check goes first
 	putOff   bool          // a rewrite that was due has not ended yet
 	putOffAt time.Duration // since when
