@@ -72,24 +72,20 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 
 // diskHealth returns the verdict on the disk, and why the data directory cannot be written; "" when it can.
 func (s *Server) diskHealth() (disk *instance.Disk, why string) {
-	err := cmp.Or(s.aofFailure(), s.snapshotFailure())
+	err := s.aofFailure()
+	// A failed snapshot counts only if the server keeps such files by itself. A file that only a client has asked for
+	// is not tried again, so its failure would outlast the fault of the disk.
+	if s.config.AppendOnly {
+		err = cmp.Or(err, s.core.BaseFailure())
+	}
+	if len(s.config.Save) > 0 {
+		err = cmp.Or(err, s.saver.Failure())
+	}
 	if l := s.managed.ledger; l != nil && l.Failure() != nil {
 		err = l.Failure()
 	}
 	disk, err = s.aof.Health(err)
 	return disk, withoutFileName(err)
-}
-
-// snapshotFailure is why the last AOF rewrite or save has failed, if the server keeps such files by itself. A file
-// that only a client has asked for is not tried again, so its failure would outlast the fault of the disk.
-func (s *Server) snapshotFailure() error {
-	if err := s.core.BaseFailure(); err != nil && s.config.AppendOnly {
-		return err
-	}
-	if len(s.config.Save) > 0 {
-		return s.saver.Failure()
-	}
-	return nil
 }
 
 // withoutFileName spells an error for the status. Each attempt writes to another file, whose name would change the
