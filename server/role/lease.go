@@ -61,6 +61,12 @@ func (l *lease) replicasNeeded() int { return l.members / 2 }
 // hasHeardMajority reports whether enough replicas have acknowledged at some time, however long ago.
 func (l *lease) hasHeardMajority() bool { return len(l.confirmed) >= l.replicasNeeded() }
 
+// restsOnGrant reports whether the operator has extended the lease further than the replicas have.
+func (l *lease) restsOnGrant() bool {
+	at, known := l.majorityAt()
+	return l.hasGrant && (!known || l.granted > at)
+}
+
 // majorityAt is the latest time at which a majority was still following. With 5 members a
 // majority is 3, so besides this instance it takes 2 replicas: the time is the second
 // newest of theirs. A single member is its own majority.

@@ -295,6 +295,9 @@ func (m *Machine) AckedBy(instanceID string, linkEpoch uint64, sentAt time.Durat
 // HasBeenFollowed reports whether a majority, this primary included, has acknowledged at some time in its epoch.
 func (m *Machine) HasBeenFollowed() bool { return m.lease.hasHeardMajority() }
 
+// LeaseRestsOnGrant reports whether the operator, and not a majority, was the last to extend the lease.
+func (m *Machine) LeaseRestsOnGrant() bool { return m.lease.restsOnGrant() }
+
 // Lease returns the terms of the lease and the remaining time. ok is false unless the
 // role is primary.
 func (m *Machine) Lease(now time.Duration) (status instance.Lease, ok bool) {

@@ -315,3 +315,26 @@ func TestASlowScriptIsNotRefusedHalfWay(t *testing.T) {
 		return redis.call('INCR', 'n')`
 	client.Must("1", "EVAL", script, "0")
 }
+
+// While a drain restarted the only replica, an operator that was short of CPU renewed the lease 0.1 s late, and writers got READONLY.
+func TestWritesWaitForAGrantThatIsLate(t *testing.T) {
+	t.Parallel()
+	const leaseMillis = 2000
+	primary := newCluster(t, leaseMillis).start("demo-1")
+	primary.promote(1, 2)
+	primary.grant(1)
+	observer, writer := primary.Client(t), primary.Client(t)
+	id := writer.Text("CLIENT", "ID")
+	writer.Must("OK", "SET", "key", "under the grant")
+	primary.verdict(instance.WritesLeaseExpired)
+	writer.Send("SET", "key", "between two grants")
+	awaitClient(t, observer, id, "is held back", heldBack.MatchString)
+	primary.grant(1)
+	expect(t, writer, "OK")
+
+	primary.verdict(instance.WritesAllowed)
+	primary.verdict(instance.WritesLeaseExpired)
+	if reply := writer.Do("SET", "key", "after the last grant"); !refused(reply, "READONLY") {
+		t.Errorf("without another grant, a write got %v", reply)
+	}
+}

@@ -111,7 +111,7 @@ func (c *Core) judgeLease() {
 
 // expectsConfirmation reports whether something other than a partition explains an expired lease.
 func (c *Core) expectsConfirmation(now time.Duration) bool {
-	return c.wasTooBusy(now) || c.replicasOnlyLag(now) || c.awaitsFollowers(now)
+	return c.wasTooBusy(now) || c.awaitsGrant(now) || c.awaitsFollowers(now)
 }
 
 // awaitsFollowers reports whether this primary has just taken over in a planned move, and no majority has followed it yet.
@@ -120,13 +120,18 @@ func (c *Core) awaitsFollowers(now time.Duration) bool {
 	return now < c.lease.followersDueUntil && !c.machine.HasBeenFollowed()
 }
 
-// replicasOnlyLag reports whether the lease has only just expired, although a replica still acknowledges. Replicas that lag
-// leave the lease to the operator, whose grants pause when a drain evicts the leading operator.
+// awaitsGrant reports whether a lease that depends on the operator has only just expired. Replicas that are down or lag leave
+// the lease to the operator, whose grants are late when it is short of CPU, or when a drain evicts the leading operator.
+func (c *Core) awaitsGrant(now time.Duration) bool {
+	hasJustExpired := now-c.lease.validAt < c.node.Lease()
+	return hasJustExpired && (c.machine.LeaseRestsOnGrant() || c.replicasOnlyLag(now))
+}
+
+// replicasOnlyLag reports whether a replica still acknowledges, although too late to keep the lease.
 func (c *Core) replicasOnlyLag(now time.Duration) bool {
-	duration := c.node.Lease()
-	return now-c.lease.validAt < duration && slices.ContainsFunc(c.node.Feeds(), func(f *link.Feed) bool {
+	return slices.ContainsFunc(c.node.Feeds(), func(f *link.Feed) bool {
 		p := f.Progress()
-		return f.InstanceID() != "" && p.HasAcked && now-p.AckedAt < duration/2
+		return f.InstanceID() != "" && p.HasAcked && now-p.AckedAt < c.node.Lease()/2
 	})
 }
 

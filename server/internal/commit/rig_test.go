@@ -133,6 +133,10 @@ var actions = map[string]func(*rig){
 		wide.MaxLossMillis = 8000
 		r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, Members: 1, LeaseMillis: 1000, Sync: &wide}))
 	},
+	"ack-lease": func(r *rig) {
+		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d lease %[1]d", r.replica.Status(0).SentOffset)))
+		r.Core.Acknowledged()
+	},
 	"ack": func(r *rig) {
 		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d FACK %[1]d", r.replica.Status(0).SentOffset)))
 		r.Core.Acknowledged()

@@ -14,6 +14,8 @@ import (
 // Each story is a list of steps, of which those with "=" are expectations. "reply=" ends an iteration, and says
 // what the core decides about the client; "none" is no new decision.
 func TestStories(t *testing.T) {
+	// After this beginning the replica keeps the lease, and no longer the grant that came with the promotion.
+	const followed = "cluster 300ms write reply=release ack-lease "
 	for name, story := range map[string]string{
 		"without an AOF a write is acknowledged at once":   "standalone write reply=release",
 		"with everysec shared memory is enough":            "standalone everysec write reply=release kill=1 power=0",
@@ -51,10 +53,14 @@ func TestStories(t *testing.T) {
 		"nor for the disk without a lease":                     "cluster always write reply=advance 1100ms reply=stall 1s reply=drop",
 		"after a long command writes wait for the lease":       "cluster long reply=none 1ms awaits=true",
 		"without one they are refused":                         "cluster 1100ms reply=none awaits=false",
-		"unless a lagging replica still acknowledges":          "cluster bulk reply=none 900ms reply=none 200ms ack-some awaits=true",
-		"which holds writes for only one more lease": "cluster bulk reply=none 900ms reply=none 200ms ack-some awaits=true " +
+
+		"a lagging replica that acknowledges holds writes": followed + "bulk reply=none 900ms reply=none 200ms ack-some awaits=true",
+		"which holds writes for only one more lease": followed + "bulk reply=none 900ms reply=none 200ms ack-some awaits=true " +
 			"1s ack-some reply=none resumed=true awaits=false",
-		"a replica that has gone silent holds none": "cluster bulk reply=none ack-some 900ms reply=none 200ms awaits=false",
+		"a replica that has gone silent holds none": followed + "bulk reply=none ack-some 900ms reply=none 200ms awaits=false",
+
+		"writes wait for a grant that is late": "cluster 100ms grant 900ms reply=none 200ms awaits=true grant reply=none resumed=true",
+		"but for only one more lease":          "cluster 100ms grant 900ms reply=none 200ms awaits=true 1s reply=none awaits=false",
 
 		"a successor holds writes at first": "cluster succeed 1100ms reply=none awaits=true 1100ms reply=none awaits=true",
 		"but only for the time asked":       "cluster succeed 4s reply=none awaits=true 1100ms reply=none resumed=true awaits=false",
