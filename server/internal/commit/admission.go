@@ -34,6 +34,27 @@ func (c *Core) MayAwaitDisk() int64 {
 	return 64 << 20
 }
 
+// crowdedAt returns the length of the AOF's queue, in bytes, above which all changes have to wait. Above an inherited queue,
+// that leaves the same room for small writes as the disk's pacing leaves on any primary.
+func (c *Core) crowdedAt() int64 {
+	half := c.MayAwaitDisk() / 2
+	return max(half, c.log.inherited+half/8)
+}
+
+// LongestQueue returns how many bytes writers can queue for the disk before all of them wait. The result exceeds MayAwaitDisk
+// only while a new primary works off an inherited queue.
+func (c *Core) LongestQueue() int64 { return c.crowdedAt() + c.MayAwaitDisk()/2 }
+
+// inheritQueue lets a new primary take small writes behind all that it has queued for the disk as a replica. Nothing has paced
+// that stream, so the queue can be far longer than a primary's, and take a slow disk many seconds.
+func (c *Core) inheritQueue() {
+	if l := &c.log; l.queue != nil {
+		l.inherited = l.queue.Waiting()
+		c.sessions.resume = c.sessions.resume || l.queueFull
+		l.queueFull = false
+	}
+}
+
 // Failure returns why no write can be made safe: the AOF cannot be written, or an invariant is broken. The result is
 // nil on a healthy server.
 func (c *Core) Failure() error {

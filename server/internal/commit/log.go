@@ -93,6 +93,7 @@ type logState struct {
 	written     int64
 	failure     error // why the disk takes no writes; nil if the disk works
 	queueFull   bool  // so many bytes are queued for the disk that writes have to wait
+	inherited   int64 // how many of the queued bytes may be from before the last promotion: see inheritQueue
 	keepSyncing bool  // appendfsync no counts as everysec: see KeepSyncing
 
 	watching      bool       // Log.Await was called, and LogMoved has not run since
@@ -159,7 +160,7 @@ func (c *Core) position() aof.Position {
 }
 
 // Commit queues the appended bytes for the disk as one frame of the AOF, and makes writers wait if the queue has grown
-// beyond half of MayAwaitDisk. Ready calls Commit in every iteration. Other callers use it to end a frame early.
+// beyond crowdedAt. Ready calls Commit in every iteration. Other callers use it to end a frame early.
 func (c *Core) Commit() {
 	l := &c.log
 	if l.appended == 0 {
@@ -171,7 +172,8 @@ func (c *Core) Commit() {
 		c.keptInMemory(waiting)
 	}
 	c.watchDiskForAck()
-	if !l.queueFull && waiting > c.MayAwaitDisk()/2 && c.AppendOnly() {
+	l.inherited = min(l.inherited, waiting)
+	if !l.queueFull && waiting > c.crowdedAt() && c.AppendOnly() {
 		l.queueFull = true
 		c.watchDisk()
 	}

@@ -66,6 +66,9 @@ func (c *Core) become(t transition) {
 	case Primary:
 		c.resetFormerRole()
 		c.beginHistory()
+		if !t.Led {
+			c.inheritQueue()
+		}
 		c.beginLag()
 		c.setSync(t.sync, 0)
 	case Replica, Relay:

@@ -324,7 +324,7 @@ func (l *Log) ApplyLimits() {
 	if l.borrows = l.node.Follows() && len(l.node.Feeds()) == 0 || l.borrows && l.files.Waiting() > most; l.borrows {
 		most += min(l.host.Config().OutputLimits[config.ClassReplica].Hard, math.MaxInt64-most)
 	}
-	l.files.SetLimits(most, l.keptLog())
+	l.files.SetLimits(max(most, l.core.LongestQueue()), l.keptLog())
 }
 
 // Flush has everything written to the files that was appended.
