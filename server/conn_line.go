@@ -38,11 +38,14 @@ func (l *line) find(number int64) (index int, found bool) {
 	return slices.BinarySearchFunc(l.clients, number, func(c *conn, n int64) int { return cmp.Compare(c.inLine.number, n) })
 }
 
+// hasPlaceInLine reports whether c's present request has been held back before.
+func (c *conn) hasPlaceInLine() bool { return c.inLine.number != 0 && c.inLine.commands == c.commands }
+
 func (l *line) join(c *conn, now time.Duration) {
 	l.leave(c)
-	if p := &c.inLine; p.number == 0 || p.commands != c.commands {
+	if !c.hasPlaceInLine() {
 		l.places++
-		*p = placeInLine{number: l.places, commands: c.commands, since: now}
+		c.inLine = placeInLine{number: l.places, commands: c.commands, since: now}
 	}
 	index, _ := l.find(c.inLine.number)
 	l.clients = slices.Insert(l.clients, index, c)

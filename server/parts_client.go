@@ -32,7 +32,8 @@ func (c *conn) ReplyAsPush() { c.set(flagPushReply, !c.has(flagReplica)) }
 
 func (c *conn) Identity() proxy.Identity {
 	return proxy.Identity{Peer: c.peer, User: c.user.Name(), DB: c.db, Proto: max(c.out.Proto, 2),
-		NoEvict: c.has(flagNoEvict), NoTouch: c.has(flagNoTouch), Readonly: c.has(flagReadonly), Name: c.name, LibName: c.libName, LibVersion: c.libVer}
+		NoEvict: c.has(flagNoEvict), NoTouch: c.has(flagNoTouch), Readonly: c.has(flagReadonly),
+		Name: c.name, LibName: c.libName, LibVersion: c.libVer, Held: c.hasPlaceInLine() || c.wasHeldByFormerPrimary()}
 }
 
 func (c *conn) TakeInput() (in []byte) {

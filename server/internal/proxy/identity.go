@@ -19,12 +19,17 @@ type Identity struct {
 	DB, Proto                  int
 	NoEvict, NoTouch, Readonly bool
 	Name, LibName, LibVersion  string
+	// Held says that the first request has had to wait here, so the client may be about to time out.
+	Held bool
 }
 
 // introduce appends the request that hands the connection to the client. left is for how long the
 // proxy accepts clients. Flags have the letters of CLIENT LIST, which all versions share.
 func (id Identity) introduce(to []byte, left time.Duration) []byte {
 	var flags []byte
+	if id.Held {
+		flags = append(flags, 'b')
+	}
 	if id.NoEvict {
 		flags = append(flags, 'e')
 	}
@@ -50,7 +55,7 @@ func ParseIdentity(words [][]byte, databases int) (id Identity, dismissAfter [2]
 	left, ok3 := resp.ParseInt(words[7])
 	id = Identity{User: string(words[0]), DB: int(db), Proto: int(proto),
 		NoEvict: slices.Contains(words[3], 'e'), NoTouch: slices.Contains(words[3], 'T'), Readonly: slices.Contains(words[3], 'r'),
-		Name: string(words[4]), LibName: string(words[5]), LibVersion: string(words[6])}
+		Name: string(words[4]), LibName: string(words[5]), LibVersion: string(words[6]), Held: slices.Contains(words[3], 'b')}
 	first := time.Duration(left)*time.Millisecond - passingTold
 	return id, [2]time.Duration{first, first + passingLongest},
 		ok1 && ok2 && ok3 && db >= 0 && db < int64(databases) && (proto == 2 || proto == 3) && id.User != instance.ReplicationUser

@@ -87,6 +87,8 @@ func TestASuccessorThatRefusesTheClientGetsNoRequest(t *testing.T) {
 }
 
 func TestAnIdentityArrivesAsItWasSent(t *testing.T) {
+	identity := identity
+	identity.Held = true
 	words := bytes.Fields([]byte(parttest.Words(identity.introduce(nil, time.Second))))[2:]
 	if got, after, ok := ParseIdentity(words, 4); !ok || got != identity || after[0] != time.Second-passingTold {
 		t.Errorf("got %+v, %v, %v", got, after, ok)
