@@ -91,7 +91,6 @@ type conn struct {
 
 	netInput, netOutput int64 // bytes, for CLIENT LIST
 	commands            int64
-	heldElsewhere       int64 // the value of commands at which wasHeldByFormerPrimary holds; 0: none
 	reading             int   // bytes of requests that are being executed
 	measured            int64 // its size in bytes when last measured; see clientSizes
 

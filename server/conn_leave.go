@@ -85,11 +85,6 @@ func (c *conn) hasWaitedLong() bool {
 	return c.has(flagPaused) && c.server.clock.Mono-c.inLine.since >= longWait
 }
 
-// wasHeldByFormerPrimary reports whether c's present request has waited in a switchover before it was passed on to this server.
-func (c *conn) wasHeldByFormerPrimary() bool {
-	return c.heldElsewhere != 0 && c.heldElsewhere == c.commands
-}
-
 // outlastsHangUp reports whether c's requests are still to run although c will send nothing more. That is so where Redis
 // would merely be slow, unless c has waited long enough for a timeout: `nc -N` closes its direction behind the last
 // request, and other clients leave without reading. A client that has switched replies off cannot have timed out.

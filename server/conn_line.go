@@ -22,9 +22,10 @@ type line struct {
 // placeInLine is a client's part of the line.
 type placeInLine struct {
 	number   int64         // 0: the client was never held back
-	commands int64         // conn.commands when it got that number
-	since    time.Duration // clock.Mono at that moment
+	commands int64         // conn.commands when the request was first held back
+	since    time.Duration // clock.Mono when it got its number
 	reason   admit.Reason  // of the verdict that has last held the request back; 0: there was none
+	passedOn bool          // the request has waited in a switchover, before the former primary passed it on to this server
 }
 
 // sweep is a pass through the line that releases a few clients in each event-loop iteration: see sweepLine.
@@ -41,11 +42,16 @@ func (l *line) find(number int64) (index int, found bool) {
 // hasPlaceInLine reports whether c's present request has been held back before.
 func (c *conn) hasPlaceInLine() bool { return c.inLine.number != 0 && c.inLine.commands == c.commands }
 
+// wasHeldByFormerPrimary reports whether c's present request has already waited at another server.
+func (c *conn) wasHeldByFormerPrimary() bool {
+	return c.inLine.passedOn && c.inLine.commands == c.commands
+}
+
 func (l *line) join(c *conn, now time.Duration) {
 	l.leave(c)
 	if !c.hasPlaceInLine() {
 		l.places++
-		c.inLine = placeInLine{number: l.places, commands: c.commands, since: now}
+		c.inLine = placeInLine{number: l.places, commands: c.commands, since: now, passedOn: c.wasHeldByFormerPrimary()}
 	}
 	index, _ := l.find(c.inLine.number)
 	l.clients = slices.Insert(l.clients, index, c)

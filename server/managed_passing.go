@@ -117,7 +117,7 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 	c.set(flagNoTouch, id.NoTouch)
 	c.set(flagReadonly, id.Readonly)
 	if id.Held {
-		c.heldElsewhere = c.commands + 1 // the introduction has yet to be counted
+		c.inLine = placeInLine{commands: c.commands + 1, passedOn: true} // the introduction has yet to be counted
 	}
 	c.cursors = []string{"scan", "hscan", "sscan", "zscan"}
 	c.session.Wrote = s.core.LastChange() // what it has written at the old primary is here

@@ -47,7 +47,7 @@ var forGrowth = new(command.Wait)
 func (c *conn) overdraws(spec *command.Spec) bool {
 	s := c.server
 	if c.tx == nil || spec != s.execCommand {
-		isInLineForMemory := c.inLine.reason == admit.Growth && c.inLine.commands == c.commands
+		isInLineForMemory := c.hasPlaceInLine() && c.inLine.reason == admit.Growth
 		return isInLineForMemory && spec.Categories&command.CatScripting != 0
 	}
 	mayAddData := func(q queued) bool {

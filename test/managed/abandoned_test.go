@@ -89,18 +89,25 @@ func awaitClient(t *testing.T, observer *servertest.Client, id, what string, ok 
 	})
 }
 
+// beginPatientHandover has old hold its clients back until next is promoted. It returns a client that old goes on serving.
+func beginPatientHandover(t *testing.T, old, next *member) (observer *servertest.Client) {
+	t.Helper()
+	observer = old.Client(t)
+	observer.Must("OK", "CLIENT", "TRACKING", "ON") // such a client is not proxied, and so does not wait
+	old.must(old.Orders().Handover(old.Context(), instance.HandoverRequest{
+		Epoch: 1, TargetInstanceID: next.status().InstanceID, TimeoutMillis: 500, PatienceMillis: instance.MaxPatienceMillis,
+	}))
+	return observer
+}
+
 // While a slow API server delayed a switchover, abandoned writes stayed at the former primary, and ran at its successor.
 func TestARequestThatWaitsForASuccessorEndsWithItsClient(t *testing.T) {
 	t.Parallel()
 	old, next := pair(t, longLease)
-	observer := old.Client(t)
-	observer.Must("OK", "CLIENT", "TRACKING", "ON") // such a client is not proxied, and so does not wait
-	observer.Must("OK", "SET", "key", "value")
 	client, reader := old.Client(t), old.Client(t)
+	client.Must("OK", "SET", "key", "value")
 	id, readerID := client.Text("CLIENT", "ID"), reader.Text("CLIENT", "ID")
-	old.must(old.Orders().Handover(old.Context(), instance.HandoverRequest{
-		Epoch: 1, TargetInstanceID: next.status().InstanceID, TimeoutMillis: 500, PatienceMillis: instance.MaxPatienceMillis,
-	}))
+	observer := beginPatientHandover(t, old, next)
 	reader.Send("GET", "key") // in mode Quorum, a read had all waiting requests tried again in every iteration of the event loop
 	awaitClient(t, observer, readerID, "is held back", heldBack.MatchString)
 	client.Send("RPUSH", "mail", "abandoned")

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
@@ -54,11 +53,7 @@ func TestARequestThatHasWaitedForASuccessorEndsWithItsClientThere(t *testing.T) 
 	old, next, release := pairWithAStalledReplica(t)
 	client := old.Client(t)
 	id := client.Text("CLIENT", "ID")
-	observer := old.Client(t)
-	observer.Must("OK", "CLIENT", "TRACKING", "ON") // such a client is not proxied, and so does not wait
-	old.must(old.Orders().Handover(old.Context(), instance.HandoverRequest{
-		Epoch: 1, TargetInstanceID: next.status().InstanceID, TimeoutMillis: 500, PatienceMillis: instance.MaxPatienceMillis,
-	}))
+	observer := beginPatientHandover(t, old, next)
 	client.Send("RPUSH", "mail", strings.Repeat("x", 8<<10))
 	awaitClient(t, observer, id, "is held back", heldBack.MatchString)
 	next.fence(2)

@@ -35,7 +35,7 @@ func (c *Core) MayAwaitDisk() int64 {
 }
 
 // crowdedAt returns the length of the AOF's queue, in bytes, above which all changes have to wait. Above an inherited queue,
-// that leaves the same room for small writes as the disk's pacing leaves on any primary.
+// that leaves the same room for small writes as diskpace.Backlog.QueueLimit leaves on any primary.
 func (c *Core) crowdedAt() int64 {
 	half := c.MayAwaitDisk() / 2
 	return max(half, c.log.inherited+half/8)

@@ -316,6 +316,7 @@ func (l *Log) switchOff() {
 //
 // A replica cannot make writers wait for its disk. But while it feeds nobody, its AOF may borrow the memory that is meant
 // for slow replicas. It keeps that until the disk has caught up, or a promotion would cost the new primary its AOF.
+// A new primary also takes small writes behind the borrowed bytes, which LongestQueue allows for.
 func (l *Log) ApplyLimits() {
 	if !l.On() {
 		return
