@@ -22,6 +22,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/transport"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -124,7 +126,8 @@ type cluster struct {
 	key       types.NamespacedName
 	metrics   *prometheus.Registry // the operator's
 
-	routingDelay time.Duration // the operator's option
+	routingDelay time.Duration         // the operator's option
+	wrapRequests transport.WrapperFunc // sees the operator's requests to the API server; may be nil
 }
 
 // before is called when the object is there and the operator is not.
@@ -185,7 +188,9 @@ func (c *cluster) startWith(startOperator func(context.Context, *sync.WaitGroup)
 func (c *cluster) operate(ctx context.Context, wg *sync.WaitGroup) {
 	c.t.Helper()
 	skip := true
-	mgr, err := ctrl.NewManager(stage.api.Config, ctrl.Options{
+	apiConfig := rest.CopyConfig(stage.api.Config)
+	apiConfig.Wrap(c.wrapRequests)
+	mgr, err := ctrl.NewManager(apiConfig, ctrl.Options{
 		Scheme: scheme(), Metrics: metricsserver.Options{BindAddress: "0"}, Logger: logr.Discard(),
 		Controller: config.Controller{SkipNameValidation: &skip},
 		Cache:      cache.Options{DefaultNamespaces: map[string]cache.Config{c.namespace: {}}},

@@ -17,20 +17,12 @@ import (
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
-// limitMemory creates a quota. Nothing here lowers its usage again: that is the work of Kubernetes' quota controller.
-func (c *cluster) limitMemory(hard string) {
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "memory"}}
-	quota.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse(hard)}
-	c.succeeds(stage.client.Create(c.t.Context(), quota))
-	quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse("0")}
-	c.succeeds(stage.client.Status().Update(c.t.Context(), quota))
-}
-
 // Each shard counted on all of the free quota, so the first took everything.
 func TestShardsShareAQuotaEvenly(t *testing.T) {
 	t.Parallel()
 	home := newNamespace(t)
 	home.limitMemory("768Mi")
+	const share = 128 << 20 // of each of the six pods
 	spec := v1alpha1.LockstepShardSetSpec{Shards: 3}
 	spec.Template.Instances = 2
 	smallAndGrowing(&spec.Template)
@@ -47,8 +39,10 @@ func TestShardsShareAQuotaEvenly(t *testing.T) {
 	annotate := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: "1Gi"}}}`, v1alpha1.AnnotationExpectedData)
 	home.succeeds(stage.client.Patch(t.Context(), set.get(), client.RawPatch("application/merge-patch+json", annotate)))
 	for _, shard := range set.clusters() {
-		o := set.shard(shard.Name).says(v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused, "the shards share it evenly")
-		if o.Status.Size.ReachedBytes != 128<<20 {
+		c := set.shard(shard.Name)
+		c.eventually("to have its share", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Size.ReachedBytes >= share })
+		o := c.says(v1alpha1.ConditionCanGrow, v1alpha1.ReasonResizeRefused, "the shards share it evenly")
+		if o.Status.Size.ReachedBytes != share {
 			t.Errorf("%s has %+v", shard.Name, o.Status.Size)
 		}
 	}
