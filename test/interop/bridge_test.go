@@ -163,6 +163,9 @@ func cross(t *testing.T, first, second peer) {
 	replica.holdsTheSame(primary, fieldTimes)
 
 	for range 2 {
+		if first.knowsFieldTimes() && !second.knowsFieldTimes() {
+			primary.expireShortLivedFields(replica)
+		}
 		l = startLoad(t, primary, unblocked...)
 		more(primary)
 		primary.handOverTo(replica)

@@ -166,3 +166,12 @@ func (n *node) agreesWith(primary *node, fieldTimes bool) (size int) {
 	})
 	return size
 }
+
+// expireShortLivedFields waits until the fields with a short TTL are gone from both servers. It precedes a handover
+// to a server without field TTLs, which would keep those fields for good while they expire at the former primary.
+func (n *node) expireShortLivedFields(replica *node) {
+	n.t.Helper()
+	n.do("SET", "last-to-expire", "", "PX", longestShortTTL)
+	n.until("the short TTLs to end", func() (bool, string) { return n.do("GET", "last-to-expire") == nil, "the key exists" })
+	replica.agreesWith(n, false)
+}

@@ -108,6 +108,8 @@ var bodies = map[string]string{
 const (
 	names = 10 // keys of each kind
 	large = 2  // of them, the first that nothing deletes
+
+	longestShortTTL = 50 // of those drawn for {ms}
 )
 
 var kinds = []string{"string", "number", "bits", "hash", "set", "zset", "geo", "list", "stream", "hll"}
@@ -141,7 +143,7 @@ func draw(r *rand.Rand, word string) any {
 	case "seconds":
 		return 3600 + r.IntN(1000)
 	case "ms":
-		return 1 + r.IntN(50)
+		return 1 + r.IntN(longestShortTTL)
 	case "group", "consumer":
 		return kind + ":" + strconv.Itoa(r.IntN(3))
 	default:

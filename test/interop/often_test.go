@@ -21,6 +21,7 @@ func TestReplicasAgreeAllTheTime(t *testing.T) {
 	for _, p := range bridgedNow() {
 		t.Run(p.kind, func(t *testing.T) {
 			t.Parallel()
+			t.Logf("-seed %d", *firstSeed)
 			agree(t, ours, p)
 		})
 	}
@@ -44,6 +45,9 @@ func agree(t *testing.T, first, second peer) {
 		}
 		replica.agreesWith(primary, fieldTimes)
 		if i%switchAfter == switchAfter-1 {
+			if first.knowsFieldTimes() && !second.knowsFieldTimes() {
+				primary.expireShortLivedFields(replica)
+			}
 			primary.handOverTo(replica)
 			primary, replica, first, second = replica, primary, second, first
 		}
