@@ -120,6 +120,32 @@ func TestTheTargetOfAPlannedMoveByItsDisk(t *testing.T) {
 	}
 }
 
+// A replica whose AOF was incomplete counted as synced. The primary handed over at once, although all disks had failed.
+func TestWhenAPrimaryWhoseDiskFailsHandsOver(t *testing.T) {
+	for _, tt := range []struct {
+		name       string
+		ephemeral  bool
+		log        *instance.Log // of the replicas; the last write ends at 900
+		refusesFor time.Duration
+		want       string
+	}{
+		{"at once to a replica that has synced all", false, &instance.Log{SyncedOffset: 900}, 0, "demo-2"},
+		{"not to one that has yet to sync", false, &instance.Log{SyncedOffset: 800}, errorsShow / 2, ""},
+		{"nor to one that is beginning a new AOF", false, nil, errorsShow / 2, ""},
+		{"but when the replicas have had the time to report an error", false, nil, errorsShow, "demo-2"},
+		{"at once where there is no AOF to sync", true, nil, 0, "demo-2"},
+	} {
+		c, obs := wellCluster()
+		c.Spec.Storage.Ephemeral = tt.ephemeral
+		diskIs(obs.Members[0], instance.DiskFailed)
+		obs.Members[0].View.RefusesSince = ago(tt.refusesFor)
+		obs.Members[1].View.Status.Log, obs.Members[2].View.Status.Log = tt.log, tt.log
+		if got := newElection(c, obs, testNow).targetWithDisk(); got != tt.want {
+			t.Errorf("%s: the target is %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
+
 func TestWhosePodIsReplacedForANewMount(t *testing.T) {
 	exited := func(m *Member) {
 		m.View, m.Pod.VolumeShutDown, m.Pod.CrashLoops = View{Failure: instance.FailureRefused}, true, true

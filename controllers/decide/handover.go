@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/desired"
 )
 
 // A planned move: a healthy primary hands over because it is about to end, because a
@@ -190,7 +191,9 @@ func (el election) targetWithDisk() string {
 		return ""
 	}
 	v, log := el.primary.View, m.View.Status.Log
-	hasSynced := log == nil || log.SyncedOffset >= *v.Status.LastWriteOffset()
+	// A replica also reports no AOF while it begins a new one, as after a full resync. That is no evidence of a working disk.
+	keepsNoAOF := el.cluster.Spec.LogFsync() == "" || desired.LacksAOF(el.cluster)
+	hasSynced := keepsNoAOF || (log != nil && log.SyncedOffset >= *v.Status.LastWriteOffset())
 	mayFailToo := v.Status.DiskVerdict() == instance.DiskFailed && el.now.Sub(v.RefusesSince) < errorsShow
 	hasFallback := !mayFailToo && slices.ContainsFunc(el.facts.soundReplicas(), func(other Member) bool {
 		return other.Name != m.Name && el.facts.canTakeOver(other) && holdsWritesOf(other.View.Status, v.Status)
