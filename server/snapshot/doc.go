@@ -16,7 +16,7 @@
 //	compress.go  compresses strings beside the reactor
 //	buffers.go   memory that the sink has finished with
 //	sink.go      who receives the bytes
-//	file.go      the Sink that is a file; also for a snapshot that arrives
+//	file.go      the Sink that is a file; also for a snapshot that arrives; file_yield.go: when it waits for the AOF
 //	header.go    what a snapshot begins with, and its position in the replication stream
 //	load.go      in: from a file into the keyspace; batch.go: what one turn applies
 //	check.go     whether a snapshot can be loaded, before the present data is discarded for it

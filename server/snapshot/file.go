@@ -42,6 +42,9 @@ type FileOptions struct {
 	// YieldUntil, unless nil, is closed when more urgent work on the same disk is done. Until then the file waits with its
 	// bytes, but for two seconds at most.
 	YieldUntil <-chan struct{}
+	// PauseWhile, unless nil, reports whether more urgent work on the same disk is late. Meanwhile the file leaves the disk
+	// alone, but for 30 seconds at most in all.
+	PauseWhile func() bool
 	// Check is set for a snapshot that another server has made. It reads the bytes on their way
 	// to the disk, on a goroutine of its own, and returns why they cannot be loaded. Without it
 	// the file gets RDB's end mark and checksum.
@@ -80,6 +83,7 @@ type File struct {
 	written int64
 	out     *diskio.WriteOut
 	yielded time.Duration
+	paused  time.Duration
 	info    os.FileInfo
 	err     error
 }
@@ -248,6 +252,7 @@ func (w *File) run() {
 	if w.options.AwaitRoom != nil {
 		w.options.AwaitRoom()
 	}
+	defer w.meter.BeginSnapshot()()
 	_ = w.meter.Change(w.open) // w.err has the error
 	for {
 		w.mu.Lock()
@@ -380,34 +385,12 @@ func (w *File) write(p []byte) error {
 // AOF's syncs would wait behind it.
 func (w *File) writeOut(mayWait func() bool) {
 	for w.err == nil && w.out.Due(w.written) && mayWait() && !w.abandoned() {
-		if w.yields() {
+		if w.yields() || w.pauses() {
 			continue
 		}
 		if err := w.out.Step(w.written); err != nil {
 			w.fail("write", err)
 		}
-	}
-}
-
-const (
-	// longestYield ends the wait for work that does not end, as on a full volume.
-	longestYield = 2 * time.Second
-	// yieldLook is how soon a file that yields notices that it is overfull or abandoned.
-	yieldLook = 5 * time.Millisecond
-)
-
-// yields waits a moment for FileOptions.YieldUntil, and reports whether the file has to go on waiting.
-func (w *File) yields() bool {
-	if w.options.YieldUntil == nil || w.yielded >= longestYield {
-		return false
-	}
-	select {
-	case <-w.options.YieldUntil:
-		w.yielded = longestYield
-		return false
-	case <-time.After(yieldLook):
-		w.yielded += yieldLook
-		return true
 	}
 }
 
@@ -425,17 +408,14 @@ func (w *File) close() error {
 		}
 	}
 	w.writeOut(func() bool { return true })
-	if w.err == nil && w.abandoned() {
-		w.err = errAbandoned
-	}
 	if w.err == nil {
-		w.err = w.complete()
+		w.err = w.afterPause(w.complete)
 	}
 	if w.err == nil && w.options.Before != nil {
 		w.err = w.options.Before()
 	}
 	if w.err == nil && w.options.Adopt {
-		w.err = w.meter.Change(w.adopt)
+		w.err = w.afterPause(func() error { return w.meter.Change(w.adopt) })
 	}
 	if w.err != nil && w.file != nil {
 		w.file.Discard()

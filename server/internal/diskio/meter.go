@@ -16,6 +16,7 @@ type Meter struct {
 	ownAt      time.Duration // the same, without what only the device's counter shows
 	completed  uint64        // the device's counter at sampledAt
 	sampledAt  time.Duration // 0: there is no recent sample
+	snapshots  int           // how many are being written
 }
 
 // Waits says how long the disk keeps the server waiting.
@@ -94,6 +95,25 @@ func (m *Meter) Progressed() {
 	defer m.mu.Unlock()
 	m.progressAt = m.now()
 	m.ownAt = m.progressAt
+}
+
+// BeginSnapshot records that a snapshot shares the disk with the AOF, until end is called.
+func (m *Meter) BeginSnapshot() (end func()) {
+	m.addSnapshots(1)
+	return func() { m.addSnapshots(-1) }
+}
+
+// HasSnapshot reports whether a snapshot is being written to the disk.
+func (m *Meter) HasSnapshot() bool { return m.addSnapshots(0) > 0 }
+
+func (m *Meter) addSnapshots(n int) (total int) {
+	if m == nil {
+		return 0
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.snapshots += n
+	return m.snapshots
 }
 
 // Observe adds the Meter's operations, and the disk's progress, to the waits that the caller has timed itself. It never

@@ -9,12 +9,15 @@ import (
 type Sync struct {
 	Bytes int64
 	Took  time.Duration
+	// Shared says that the server wrote a snapshot to the same disk meanwhile.
+	Shared bool
 }
 
 // Speed models a sync as a latency, which fewer bytes would not shorten, and a transfer. The zero value knows nothing.
 type Speed struct {
 	latency        time.Duration
 	bytesPerSecond float64 // 0: no sync was large enough to show it
+	unshared       float64 // bytesPerSecond after the last sync that was not Shared
 	last           Sync    // of those that were large enough
 	reference      Sync    // the last one that differed clearly from its own reference
 }
@@ -52,10 +55,17 @@ func (s *Speed) Learn(sync Sync) {
 	if isMostlyLatency := sync.Took-s.latency < sync.Took/leastTransferPart; isMostlyLatency {
 		shown = max(shown, s.bytesPerSecond) // more bytes might have taken no longer
 	}
+	// Waits behind a snapshot look like latency, which would make the disk seem faster just when the AOF gets less of it.
+	if sync.Shared && s.unshared > 0 {
+		shown = min(shown, s.unshared)
+	}
 	if wasFaster := s.bytesPerSecond == 0 || s.bytesPerSecond > leastGuess; wasFaster {
 		shown = max(shown, leastGuess)
 	}
 	s.bytesPerSecond, s.last = shown, sync
+	if !sync.Shared {
+		s.unshared = shown
+	}
 }
 
 func differ(a, b float64) bool { return max(a, b) >= clearly*min(a, b) }

@@ -83,6 +83,7 @@ func (l *Log) AheadOfDisk() bool { return l.Backlog().SyncLimit() != diskpace.Un
 // the writer appends.
 func (p *pace) sync(file File, meter *diskio.Meter) (through int64, err error) {
 	before := p.update(func() { p.syncBegan, p.syncMoved = stamp(), stamp() })
+	beganShared := meter.HasSnapshot()
 	if onDisk, is := file.(diskFile); is && before.size-before.synced > largestPlainSync {
 		if err := p.writeOut(diskio.NewWriteOut(onDisk.Fd(), before.synced, meter), before.size); err != nil {
 			return 0, err
@@ -93,8 +94,9 @@ func (p *pace) sync(file File, meter *diskio.Meter) (through int64, err error) {
 		return 0, err
 	}
 	meter.Progressed()
+	shared := beganShared || meter.HasSnapshot()
 	p.update(func() {
-		p.speed.Learn(diskpace.Sync{Bytes: covered.size - p.synced, Took: since(p.syncBegan)})
+		p.speed.Learn(diskpace.Sync{Bytes: covered.size - p.synced, Took: since(p.syncBegan), Shared: shared})
 		p.synced, p.writtenOut, p.syncBegan, p.syncMoved = covered.size, covered.size, 0, 0
 	})
 	return covered.offset, nil

@@ -139,3 +139,43 @@ func TestSyncLagCountsOnlyWhatTheDiskIsLateWith(t *testing.T) {
 		}
 	})
 }
+
+func TestASyncIsLateAfterTenSecondsUnderEverySecond(t *testing.T) {
+	for _, policy := range []Policy{EverySecond, Never} {
+		dir := t.TempDir()
+		synctest.Test(t, func(t *testing.T) {
+			l, setSpeed := crawlingLog(t, dir, policy)
+			time.Sleep(time.Minute)
+			setSpeed(&diskSpeed{20 * time.Second, 1e9})
+			commitNow(l, set("k", strings.Repeat("v", syncBytes))) // that begins a sync under any policy
+			for _, want := range []bool{false, policy == EverySecond, false} {
+				time.Sleep(8 * time.Second)
+				if got := l.SyncIsLate(); got != want {
+					t.Errorf("policy %v, a write unsynced for %v: late is %t", policy, l.UnsyncedFor(), got)
+				}
+			}
+		})
+	}
+}
+
+func TestSyncsBesideASnapshotDoNotRaiseTheBandwidth(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		l, setSpeed := crawlingLog(t, dir, EverySecond)
+		bandwidthAt := func(bytesPerSecond int64) float64 {
+			setSpeed(&diskSpeed{0, bytesPerSecond})
+			for range 3 {
+				commitNow(l, set("k", strings.Repeat("v", 3e6)))
+				time.Sleep(5 * time.Second)
+			}
+			return l.Backlog().Bandwidth
+		}
+		before := bandwidthAt(3e6)
+		endSnapshot := l.o.Meter.BeginSnapshot()
+		beside := bandwidthAt(30e6)
+		endSnapshot()
+		if after := bandwidthAt(30e6); beside > before || after < 5*before {
+			t.Errorf("the bandwidth is %.0f before a snapshot, %.0f beside it, and %.0f after it", before, beside, after)
+		}
+	})
+}

@@ -59,3 +59,14 @@ func (l *Log) syncLag() time.Duration {
 	// A write is also old after a change of the policy, or when the process was stopped. The disk is not late then.
 	return min(l.unsynced.age(), since(busy)+syncPeriod)
 }
+
+// lateSync is a third of the 30 s after which unsynced writes stop the writers, and more than pacing allows on a steady disk.
+const lateSync = 10 * time.Second
+
+// SyncIsLate reports whether the log needs its disk to itself, to keep the bound of the policy EverySecond. A log that
+// waits after an error does not: a new base may be what it waits for. Any goroutine may ask.
+func (l *Log) SyncIsLate() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.progress.Err == nil && l.syncLag() >= lateSync
+}

@@ -259,7 +259,8 @@ func (q queue) Rewrite(job commit.Job, at aof.Position) {
 		awaitRoom = func() { _ = next.AwaitListed(l.o.Context) }
 	}
 	to := snapshot.FileOptions{Path: next.Path(), Lock: l.lock.Share(), Adopt: true, Steady: l.host.Config().RDBSaveIncrementalFsync,
-		AwaitRoom: awaitRoom, YieldUntil: next.Divided(), Before: func() error { return next.AwaitListed(l.o.Context) }}
+		AwaitRoom: awaitRoom, YieldUntil: next.Divided(), PauseWhile: l.files.SyncIsLate,
+		Before: func() error { return next.AwaitListed(l.o.Context) }}
 	l.host.CutBase(to, func(size int64, err error) {
 		next.End(err == nil, func(logErr error) {
 			l.host.Post(func() { l.rewritten(job, size, memory, bothErrors(err, logErr)) })
