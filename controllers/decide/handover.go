@@ -192,8 +192,7 @@ func (el election) targetWithDisk() string {
 	}
 	v, log := el.primary.View, m.View.Status.Log
 	// A replica also reports no AOF while it begins a new one, as after a full resync. That is no evidence of a working disk.
-	keepsNoAOF := el.cluster.Spec.LogFsync() == "" || desired.LacksAOF(el.cluster)
-	hasSynced := keepsNoAOF || (log != nil && log.SyncedOffset >= *v.Status.LastWriteOffset())
+	hasSynced := !desired.KeepsAOF(el.cluster) || (log != nil && log.SyncedOffset >= *v.Status.LastWriteOffset())
 	mayFailToo := v.Status.DiskVerdict() == instance.DiskFailed && el.now.Sub(v.RefusesSince) < errorsShow
 	hasFallback := !mayFailToo && slices.ContainsFunc(el.facts.soundReplicas(), func(other Member) bool {
 		return other.Name != m.Name && el.facts.canTakeOver(other) && holdsWritesOf(other.View.Status, v.Status)

@@ -42,6 +42,9 @@ func LacksAOF(c *v1alpha1.LockstepCluster) bool {
 	return c.Spec.Image != "" && c.Spec.Image == c.Status.ImageWithoutAOF
 }
 
+// KeepsAOF reports whether the cluster's servers are configured with an append-only file.
+func KeepsAOF(c *v1alpha1.LockstepCluster) bool { return c.Spec.LogFsync() != "" && !LacksAOF(c) }
+
 // appendFsync has the server's words.
 var appendFsync = map[v1alpha1.FsyncPolicy]string{
 	v1alpha1.FsyncAlways: "always", v1alpha1.FsyncEverySecond: "everysec", v1alpha1.FsyncNo: "no",
@@ -75,10 +78,10 @@ func Config(c *v1alpha1.LockstepCluster) string {
 	// snapshot. The operator lets replicas synchronize one after the other, and a
 	// snapshot costs no fork, so waiting would only keep a replica away for longer.
 	line("repl-diskless-sync-delay", 0)
-	if fsync := c.Spec.LogFsync(); fsync != "" && !LacksAOF(c) {
+	if KeepsAOF(c) {
 		volume := c.Spec.VolumeSize()
 		line("appendonly", "yes")
-		line("appendfsync", appendFsync[fsync])
+		line("appendfsync", appendFsync[c.Spec.LogFsync()])
 		// The log gets a new base when it is as large as the data. The default would also wait
 		// until it has 64 MB, which is too much for a small volume.
 		line("auto-aof-rewrite-min-size", min(64<<20, volume.Value()/8))

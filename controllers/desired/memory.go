@@ -52,7 +52,7 @@ func planMemory(c *v1alpha1.LockstepCluster) (plan memoryPlan, limited bool) {
 	if limit <= smallPod || c.MemoryPlan() == v1alpha1.MemoryBuffered {
 		return buffered, true
 	}
-	if spec.LogFsync() != "" && !LacksAOF(c) && spec.Replication.Backlog.Memory.IsZero() {
+	if KeepsAOF(c) && spec.Replication.Backlog.Memory.IsZero() {
 		plan.backlog, plan.diskBacklog = denseBacklog, cmp.Or(plan.diskBacklog, plan.backlog)
 	}
 	dense := plan.divide(spec, max(limit/2, smallPod), max(limit/4*3, smallPod))
