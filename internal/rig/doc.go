@@ -1,7 +1,7 @@
 // Package rig starts what tests run against, and ends it with them. It imports nothing of the product, so
 // that the tests of every package can use it; package servertest adds servers within the test's process.
 //
-//	process.go   any process, with its output
+//	process.go   any process, with its output; signal.go: signals to one
 //	server.go    a server that is configured like redis-server, on a free port
 //	programs.go  this module's programs, and Redis and Valkey by version
 //	wait.go      polling

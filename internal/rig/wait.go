@@ -14,13 +14,20 @@ const pollInterval = 5 * time.Millisecond
 // Until polls check until it returns nil; the test fails with its last error.
 func Until(t testing.TB, what string, check func() error) {
 	t.Helper()
+	if err := poll(check); err != nil {
+		t.Fatalf("waiting until %s: %v", what, err)
+	}
+}
+
+// poll returns the last error of a check that has not succeeded by the Deadline.
+func poll(check func() error) error {
 	deadline := time.Now().Add(Deadline)
 	err := errors.New("never checked")
 	for time.Now().Before(deadline) {
 		if err = check(); err == nil {
-			return
+			return nil
 		}
 		time.Sleep(pollInterval)
 	}
-	t.Fatalf("waiting until %s: %v", what, err)
+	return err
 }

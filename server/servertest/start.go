@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
@@ -264,30 +263,9 @@ func (i *Instance) Kill() {
 // busy machine, its other threads go on until one of them has got the signal.
 func (i *Instance) Signal(t testing.TB, sig syscall.Signal) {
 	t.Helper()
-	if err := i.process.Cmd.Process.Signal(sig); err != nil {
+	if err := rig.Signal(i.process.Cmd.Process, sig); err != nil {
 		t.Fatalf("signal process %d: %v", i.PID(), err)
 	}
-	if sig == syscall.SIGSTOP {
-		Until(t, "every thread has stopped", i.stopped)
-	}
-}
-
-func (i *Instance) stopped() error {
-	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", i.PID()))
-	if err != nil || len(threads) == 0 {
-		return fmt.Errorf("no threads: %v", err)
-	}
-	for _, name := range threads {
-		stat, err := os.ReadFile(name)
-		if err != nil {
-			return err
-		}
-		// The state is the word behind the name in parentheses.
-		if _, state, _ := strings.Cut(string(stat), ") "); !strings.HasPrefix(state, "T") {
-			return fmt.Errorf("a thread is in state %.1s", state)
-		}
-	}
-	return nil
 }
 
 // FreePort reserves a TCP port on the loopback address until the test ends, so that a

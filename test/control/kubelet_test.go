@@ -3,7 +3,6 @@
 package control
 
 import (
-	"context"
 	"fmt"
 	"net"
 	"net/url"
@@ -14,11 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
-	"github.com/prometheus/procfs"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/lockstep-db/lockstep/controllers/desired"
 	"github.com/lockstep-db/lockstep/internal/rig"
@@ -89,28 +85,10 @@ func (k *node) running(image string) (names []string) {
 func (k *node) signal(name string, sig syscall.Signal) error {
 	for _, p := range k.Pods() {
 		if p.Name == name && p.Process != nil {
-			if err := p.Process.Signal(sig); err != nil || sig != syscall.SIGSTOP {
-				return err
-			}
-			return waitUntilFrozen(p.Process.Pid)
+			return rig.Signal(p.Process, sig)
 		}
 	}
 	return fmt.Errorf("%s has no process", name)
-}
-
-// waitUntilFrozen is needed on a busy machine: one thread gets SIGSTOP, and the others go on until that thread is scheduled.
-func waitUntilFrozen(pid int) error {
-	isFrozen := func(context.Context) (bool, error) {
-		threads, err := procfs.AllThreads(pid)
-		return !slices.ContainsFunc(threads, func(thread procfs.Proc) bool {
-			stat, err := thread.Stat()
-			return err != nil || stat.State != "T"
-		}), err
-	}
-	if err := wait.PollUntilContextTimeout(context.Background(), time.Millisecond, rig.Deadline, true, isFrozen); err != nil {
-		return fmt.Errorf("wait until process %d is frozen: %w", pid, err)
-	}
-	return nil
 }
 
 // clientAddress is where an instance serves clients; empty when it has no pod.
