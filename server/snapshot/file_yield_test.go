@@ -48,7 +48,8 @@ func TestAFilePausesForLateWorkButNotForEver(t *testing.T) {
 			w.put(make([]byte, row.bytes))
 			err := w.close()
 			_, missing := os.Stat(path)
-			if took := time.Since(began); !errors.Is(err, row.err) || (took-row.want).Abs() > yieldLook || (missing == nil) != (err == nil) {
+			took := time.Since(began)
+			if !errors.Is(err, row.err) || (took-row.want).Abs() > yieldLook || (missing == nil) != (err == nil) {
 				t.Errorf("%s: the result is %v after %v, want %v after %v; the file: %v", row.name, err, took, row.err, row.want, missing)
 			}
 		})

@@ -28,9 +28,11 @@ func TestSpeedTellsLatencyFromBandwidth(t *testing.T) {
 		"two do":                            {[]timing{{1e6, 4 * second}, {2e6, 8 * second}}, timing{}, 0, 0.25, 0.25},
 		"a small sync shows the latency":    {[]timing{{100, 3 * second}, {3e6, 3 * second}}, timing{}, 3 * second, 3.9, 4},
 		"the kernel has written beforehand": {[]timing{{10e6, 2 * second}, {11e6, 0}}, timing{}, 0, 5, 11},
-		"the disk is fast again":            {[]timing{{10e6, 2 * second}, {10e6, second / 50}, {10e6, second / 50}}, timing{}, 0, 500, 500},
-		"a sync is overdue":                 {[]timing{{50e6, second / 10}}, timing{6e6, 2 * second}, 0, 3, 3},
-		"a sync never ends":                 {[]timing{{50e6, second / 10}}, timing{6e6, time.Hour}, 0, 2, 2.1},
+		"the disk is fast again": {
+			[]timing{{10e6, 2 * second}, {10e6, second / 50}, {10e6, second / 50}}, timing{}, 0, 500, 500,
+		},
+		"a sync is overdue": {[]timing{{50e6, second / 10}}, timing{6e6, 2 * second}, 0, 3, 3},
+		"a sync never ends": {[]timing{{50e6, second / 10}}, timing{6e6, time.Hour}, 0, 2, 2.1},
 	} {
 		var speed Speed
 		for _, sync := range row.syncs {
