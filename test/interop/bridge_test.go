@@ -21,10 +21,12 @@ type peer struct {
 var bridged = []peer{
 	{real, nil},
 	{"valkey81", []string{"conditions"}},
-	{"redis88", []string{"times of fields", "times of sums", "taken fields", "conditions", "many keys", "comparisons", "references", "idempotence", "bounds", "released entries"}},
-	{"redis80", []string{"times of fields", "taken fields"}},
+	{"redis88", []string{"times of fields", "times of sums", "taken fields", "conditions", "many keys", "comparisons", "references",
+		"idempotence", "bounds", "released entries", "short times in copies"}},
+	{"redis80", []string{"times of fields", "taken fields", "short times in copies"}},
 	{"valkey91", []string{"times of fields", "times of sums", "taken fields", "conditions", "many keys", "polygons"}},
-	{"redis86", []string{"times of fields", "times of sums", "taken fields", "conditions", "many keys", "comparisons", "references", "idempotence"}},
+	{"redis86", []string{"times of fields", "times of sums", "taken fields", "conditions", "many keys", "comparisons", "references",
+		"idempotence", "short times in copies"}},
 }
 
 // upcoming are servers that few machines have yet. They join the table in the documentation once they have passed.
@@ -43,7 +45,8 @@ func bridgedNow() []peer {
 
 // ours is what Lockstep knows. It tells replicas of all of it in words of Redis 7.0.
 var ours = peer{lockstep, []string{"times of fields", "taken fields", "conditions", "many keys", "comparisons", "references",
-	"idempotence", "polygons", "bounds", "released entries", "list moves", "sorted set moves", "conditional counters"}}
+	"idempotence", "polygons", "bounds", "released entries", "list moves", "sorted set moves", "conditional counters",
+	"short times in copies"}}
 
 func (p peer) knowsFieldTimes() bool { return slices.Contains(p.newer, "times of fields") }
 
@@ -115,7 +118,8 @@ func (p peer) sharedWith(other peer) []string {
 		return g == "payloads" || g == "sums" && strings.HasPrefix(p.kind, "redis8") && !other.knowsFieldTimes()
 	})
 	for _, g := range p.newer {
-		if slices.Contains(other.newer, g) {
+		anyReplicaWithTimesTakesIt := g == "short times in copies" && other.knowsFieldTimes()
+		if slices.Contains(other.newer, g) || anyReplicaWithTimesTakesIt {
 			groups = append(groups, g)
 		}
 	}

@@ -6,11 +6,16 @@ var newerTemplates = map[string][]string{
 	// Only count loses its time by PERSIST, and it never has a short one: a replica of Redis 8 drops
 	// a field when HPERSIST reaches it after the old time.
 	"times of fields": {
-		"HEXPIRE {hash} {seconds} FIELDS 2 {member} {member}", "HPEXPIRE {hash} {ms} FIELDS 1 {member}", "HEXPIRE {hash} {seconds} GT FIELDS 1 {member}",
+		"HEXPIRE {hash} {seconds} FIELDS 2 {member} {member}", "HEXPIRE {hash} {seconds} GT FIELDS 1 {member}",
 		"HPERSIST {hash} FIELDS 1 count", "HSETEX {hash} EX {seconds} FIELDS 2 {member} {n} {member} {value}", "HSETEX {hash} KEEPTTL FIELDS 1 {member} {n}",
-		"HSETEX {hash} PX {ms} FNX FIELDS 1 {member} {n}", "HGETEX {hash} EX {seconds} FIELDS 1 {member}", "HGETEX {hash} PERSIST FIELDS 1 count",
+		"HGETEX {hash} EX {seconds} FIELDS 1 {member}", "HGETEX {hash} PERSIST FIELDS 1 count",
 		"HSET {hash} {member} {n}", "HINCRBY {hash} count {n}", "HSETEX {hash} EX {seconds} FIELDS 1 count 1",
+		"HSETEX {uncopied} PX {ms} FNX FIELDS 1 {member} {n}", "HSET {uncopied} {member} {n}",
+		"HPEXPIRE {uncopied} {ms} FIELDS 1 {member}", "HEXPIRE {uncopied} {seconds} FIELDS 2 {member} {member}",
 	},
+	// COPY at a Valkey 9.1 drops a field that has just expired, and even Valkey's own replicas keep it. So only the other
+	// primaries give short times to hashes that get copied.
+	"short times in copies": {"HPEXPIRE {hash} {ms} FIELDS 1 {member}", "HSETEX {hash} PX {ms} FNX FIELDS 1 {member} {n}"},
 	// Redis 8.0.2 tells its replicas of HINCRBYFLOAT as an HSET, which takes the time away.
 	"times of sums": {"HSETEX {hash} EX {seconds} FIELDS 1 sum 2", "HINCRBYFLOAT {hash} sum {float}"},
 	"taken fields":  {"HGETDEL {hash} FIELDS 2 {member} {member}", "HSET {hash} {member} {value}"},
