@@ -38,6 +38,8 @@ const (
 	// envProxySync is how long kube-proxy waits between two changes of services, if the cluster was
 	// started with it.
 	envProxySync = "CLUSTER_PROXY_SYNC"
+	// envEarlier is the commit that hack/e2e has installed instead of this clone's code, if any.
+	envEarlier = "UPGRADE_FROM"
 
 	operatorNamespace = "lockstep-system"
 )

@@ -3,7 +3,9 @@ package e2e
 import (
 	"fmt"
 	"os"
+	"strings"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/lockstep-db/lockstep/test/chaos"
@@ -42,8 +44,28 @@ func printMeasurements() {
 		return
 	}
 	fmt.Fprintf(os.Stdout, "\n%s. Time without an acknowledged write, as the client saw it through the -rw service:\n",
-		provenance.Describe())
+		describeMeasured())
 	for _, fault := range m.order {
 		fmt.Fprintf(os.Stdout, "  %-34s %s; %d of %d acknowledged writes lost\n", fault, m.gaps[fault], m.lost[fault], m.acked[fault])
+	}
+}
+
+// describeMeasured names the version and the machine that the figures are of.
+func describeMeasured() string {
+	if earlier := os.Getenv(envEarlier); earlier != "" {
+		return fmt.Sprintf("Lockstep %s, installed by the tests of %s", earlier, provenance.Describe())
+	}
+	return provenance.Describe()
+}
+
+// The figures of an earlier release were printed as those of this clone.
+func TestFiguresNameTheInstalledVersion(t *testing.T) {
+	t.Setenv(envEarlier, "")
+	if got, want := describeMeasured(), provenance.Describe(); got != want {
+		t.Errorf("the figures of this clone are of %q, want %q", got, want)
+	}
+	t.Setenv(envEarlier, "20fbb563")
+	if got := describeMeasured(); !strings.HasPrefix(got, "Lockstep 20fbb563, ") {
+		t.Errorf("the figures of 20fbb563 are of %q", got)
 	}
 }
