@@ -123,21 +123,23 @@ peer-%:
 	@hack/get-peer $* >/dev/null
 
 # The packages whose own logic upholds a guarantee. `make mutants` draws from these.
-GUARANTEE_PACKAGES = ./api/instance/history ./controllers/decide \
-	$(addprefix ./internal/,failover liveness consistency copyrecord shardset slots slots/move lineage archive) \
-	$(addprefix ./server/,link replication role) $(addprefix ./server/internal/,admit commit contenthash replcheck setaside)
+GUARANTEE_PACKAGES = ./api/instance/history $(addprefix ./controllers/,decide decide/failover decide/liveness decide/consistency) \
+	$(addprefix ./internal/,copyrecord shardset slots lineage archive) \
+	$(addprefix ./server/,replication client/admit disk/setaside shard/move) \
+	$(addprefix ./server/replication/,link role commit contenthash replcheck)
 # Other packages whose tests start no server and wait for nothing.
-QUICK_PACKAGES = ./api/instance ./controllers/credentials $(addprefix ./controllers/internal/,backup lifecycle pods sets volumes) \
-	$(addprefix ./controllers/internal/,growth headroom inplace sized sizingsim) \
-	$(addprefix ./internal/,timestamp tailname resync sizing stall archive/archiver) \
-	$(addprefix ./server/,acl config durable log log/aof resp internal/commit/... internal/plaintext internal/telemetry) \
-	$(addprefix ./server/internal/,backpressure datadir/live diskhealth diskio pause persist) \
-	$(addprefix ./server/internal/,blocked compression datadir observers proxy pubsub standby tracking transfer watch)
+QUICK_PACKAGES = ./api/instance $(addprefix ./controllers/,backup sets growth/...) \
+	$(addprefix ./controllers/decide/,lifecycle sizing stall) $(addprefix ./controllers/objects/,credentials inplace pods volumes) \
+	$(addprefix ./internal/,timestamp tailname archive/archiver) \
+	$(addprefix ./server/,net/proxy net/resp process/config process/plaintext report/telemetry shard/transfer) \
+	$(addprefix ./server/client/,acl backpressure blocked observers pause pubsub tracking watch) \
+	$(addprefix ./server/disk/,aof datadir/... diskhealth diskio durable persist) \
+	$(addprefix ./server/replication/,commit/model compression log resync standby)
 # The tests that the page names guard data. Of these further packages, `make check` runs only those tests.
 DATA_GUARD_TESTS = $(shell grep -oE '\bTest[A-Z]\w+' docs/internals/dropping-data.md | sort -u | paste -sd '|')
-DATA_GUARD_PACKAGES = ./cmd/kubectl-lockstep/internal/plugin ./controllers/desired \
+DATA_GUARD_PACKAGES = ./cmd/kubectl-lockstep/internal/plugin ./controllers/objects/desired \
 	$(addprefix ./internal/,keycopy archive/keyrestore archive/restore) \
-	$(addprefix ./server/,log/aof seed internal/datadir/live internal/eviction internal/expiry) \
+	$(addprefix ./server/,disk/aof disk/seed disk/datadir/live data/eviction data/expiry) \
 	$(addprefix ./test/,managed server/moves server/persistence server/replication)
 # These replay an AOF in a real server.
 REPLAY_TESTS = ComesBack|Loads|LoadingTheLog|TornEnd|Reload|StartsFromItsLog|StartsWithTheData|NotPublishedAgain
@@ -169,7 +171,7 @@ simulate-short:
 test-fast: ## Tests that need neither Kubernetes nor the end-to-end cluster, without the simulations
 	KUBEBUILDER_ASSETS= $(GO_TEST) -short $$(go list ./... | grep -v -e /test/interop -e /test/clients -e /test/e2e $(SIMULATIONS:%=-e '/%$$'))
 
-SIMULATIONS = test/sim controllers/internal/sizingsim
+SIMULATIONS = test/sim controllers/growth/sizingsim
 
 .PHONY: test-simulations
 test-simulations: ## The simulations of failover, shards and sizing, with few seeds
@@ -197,16 +199,17 @@ test-large: ## The longest string and ten thousand connections; the server takes
 .PHONY: crashes
 crashes: ## Kill processes under load CRASHES times, and machines in a model as often
 	go test -timeout 0 -v -run '^TestCrashesUnderLoad$$' ./test/managed -args -crashes $(CRASHES) -crash-seed $$RANDOM | grep -v '^=== '
-	go test -timeout 0 -run '^TestNothingPromisedIsLostInCrashes$$' ./server/log/aof -args -crashes $(CRASHES)
+	go test -timeout 0 -run '^TestNothingPromisedIsLostInCrashes$$' ./server/disk/aof -args -crashes $(CRASHES)
 	go test -timeout 0 ./test/coincidence -args -rounds $$(($(CRASHES) / 3)) -seed $$RANDOM
 
 # The tests of these packages compute much on one goroutine, where the race detector can find nothing. It still sees
 # their code at work in the servers of other tests.
-ONE_GOROUTINE = command.* dataset store.* rdb lua script log $(addprefix internal/,compression.* contenthash expiry export keystats)
+ONE_GOROUTINE = $(addprefix data/,command.* dataset store.* lua script expiry) $(addprefix replication/,log compression.* contenthash) \
+	disk/rdb shard/export report/keystats
 # Package controllers takes long, so it must not begin last.
-RACE_PACKAGES = $$(go list ./controllers/... ./server/... ./test/server/... ./internal/... ./api/... | grep -v $(ONE_GOROUTINE:%=-e '/server/%$$'))
+RACE_PACKAGES = $$(go list ./controllers/... ./server/... ./test/server/... ./test/rig/... ./internal/... ./api/... | grep -v $(ONE_GOROUTINE:%=-e '/server/%$$'))
 # CI has time only for the server's own packages. The others move much data, or compile Kubernetes' client a second time.
-SHORT_RACE_PACKAGES = $$(go list ./server/... | grep -v $(patsubst %,-e '/server/%$$',$(ONE_GOROUTINE) check snapshot))
+SHORT_RACE_PACKAGES = $$(go list ./server/... | grep -v $(patsubst %,-e '/server/%$$',$(ONE_GOROUTINE) disk/check disk/snapshot))
 # The random histories of the sizing simulation, which test-simulations has played.
 SKIP_HISTORIES = -skip '^TestHistories(OfASet)?$$'
 RACE_TEST = KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(SKIP_HISTORIES)
@@ -222,7 +225,7 @@ test-race-short: ## The race detector on the server's packages
 
 # test/control takes as long as all others together, so it begins first. CI fails if a package that needs an API server
 # is missing here, because its tests then run in no stage.
-APISERVER_PACKAGES = ./test/control ./controllers ./controllers/desired ./controllers/internal/sizingsim ./api/v1alpha1 ./charts ./test/docs
+APISERVER_PACKAGES = ./test/control ./controllers ./controllers/objects/desired ./controllers/growth/sizingsim ./api/v1alpha1 ./charts ./test/docs
 
 .PHONY: test-apiserver
 test-apiserver: ## The operator against a real kube-apiserver and etcd
@@ -264,7 +267,7 @@ interop: peer-redis70 peer-valkey81 peer-redis88 ## Replication with the real re
 newest: peers ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
 	for peer in $(NEWEST_PEERS); do hack/get-peer $$peer >/dev/null || echo "$$peer cannot be had here, so it is not tried"; done
 	go test -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
-	go test -run 'Newest|OnRedis8|OnValkey' ./test/server/... ./server/command
+	go test -run 'Newest|OnRedis8|OnValkey' ./test/server/... ./server/data/command
 
 .PHONY: agreement
 agreement: peers ## Random commands at a primary whose replica is a real server, or the reverse, compared COMPARISONS times
@@ -286,7 +289,7 @@ differential-short: peer-redis70
 	$(call random-commands,45,1,30)
 
 random-commands = LOCKSTEP_SECONDS=$(1) LOCKSTEP_FIRST_SEED=$(2) LOCKSTEP_LAST_SEED=$(3) \
-	go test -timeout 0 -v -run '^TestRandomCommands(OnAServer)?BehaveAsOnRedis$$' ./server/command | grep -v '^=== \|^    --- PASS'
+	go test -timeout 0 -v -run '^TestRandomCommands(OnAServer)?BehaveAsOnRedis$$' ./server/data/command | grep -v '^=== \|^    --- PASS'
 
 .PHONY: fuzz
 fuzz: ## Run every fuzz target for FUZZTIME

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 func TestAPodInBackOffStaysUntilItsSuccessorHasAConfiguration(t *testing.T) {

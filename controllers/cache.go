@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/internal/scope"
+	"github.com/lockstep-db/lockstep/controllers/objects/scope"
 )
 
 // CachedObjects limits the manager's caches to objects that carry the label of a

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // TestTheOperatorCachesOnlyItsOwnObjects: with those of everybody else it needs more memory than it has, in a

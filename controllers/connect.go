@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/streampoll"
-	"github.com/lockstep-db/lockstep/controllers/pki"
+	"github.com/lockstep-db/lockstep/controllers/fleet/streampoll"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/pki"
 )
 
 // Instance is how the operator talks to one server. *instance.Client implements it,

@@ -19,8 +19,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/pki"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/pki"
 )
 
 // TestInstancesAreReachedWhileTheAPIServerIsAway: after ten minutes without it the operator could not connect to an

@@ -16,7 +16,7 @@
 //	requeue.go      when to reconcile next, if no event comes
 //
 // Each concern with state or rules of its own is a package below internal, which
-// sees a reconcile through internal/scope:
+// sees a reconcile through objects/scope:
 //
 //	routes        the EndpointSlices that lead clients to the instances
 //	users         passwords, and the Secret for applications

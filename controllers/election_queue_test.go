@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
+	"github.com/lockstep-db/lockstep/controllers/fleet/schedule"
 )
 
 // watchQueue starts another operator, and returns its queue and the clusters that were in it at any write.

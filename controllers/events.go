@@ -12,8 +12,8 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/internal/human"
-	"github.com/lockstep-db/lockstep/internal/consistency"
+	"github.com/lockstep-db/lockstep/controllers/decide/consistency"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // announceElection reports the one that this pass has begun, unless that is done.

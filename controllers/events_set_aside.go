@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/internal/scope"
+	"github.com/lockstep-db/lockstep/controllers/objects/scope"
 )
 
 // announceSetAside reports what the stored status says for the first time of data that a full resync has replaced.

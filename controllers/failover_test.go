@@ -12,7 +12,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
 )
 
 // TestAFenceThatNobodyAwaitsOutlivesItsPass: the pass stores its next step while the request is under way.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/credentials"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/credentials"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // kstatus is what Helm and Flux make of the cluster.

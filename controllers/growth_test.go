@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/owned"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/owned"
 )
 
 // bind gives an instance's claim a volume of the size that it asks for.

@@ -28,7 +28,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/api/v1alpha1/admissiontest"
-	"github.com/lockstep-db/lockstep/controllers/internal/scope"
+	"github.com/lockstep-db/lockstep/controllers/objects/scope"
 )
 
 // Without an API server the scenes play in memory: the same operator, instances and

@@ -29,8 +29,8 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
 )
 
 // The tests of this file run the operator against a real kube-apiserver and etcd,

@@ -14,7 +14,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
 )
 
 var testKey = types.NamespacedName{Namespace: "default", Name: "demo"}

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/internal/backup"
-	"github.com/lockstep-db/lockstep/controllers/internal/sets"
+	"github.com/lockstep-db/lockstep/controllers/backup"
+	"github.com/lockstep-db/lockstep/controllers/sets"
 )
 
 // Metrics are the operator's counters. Those about a cluster carry its namespace and name.

@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/volumes"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/volumes"
 )
 
 func TestAnInstanceThatIsScaledAwayGetsAClaimOnlyIfItVotesAndItsPodWaits(t *testing.T) {

@@ -15,16 +15,16 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/internal/certificates"
-	"github.com/lockstep-db/lockstep/controllers/internal/growth"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
-	"github.com/lockstep-db/lockstep/controllers/internal/pods"
-	"github.com/lockstep-db/lockstep/controllers/internal/routes"
-	"github.com/lockstep-db/lockstep/controllers/internal/scope"
-	"github.com/lockstep-db/lockstep/controllers/internal/status"
-	"github.com/lockstep-db/lockstep/controllers/internal/users"
-	"github.com/lockstep-db/lockstep/controllers/internal/volumes"
-	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/growth"
+	"github.com/lockstep-db/lockstep/controllers/objects/certificates"
+	"github.com/lockstep-db/lockstep/controllers/objects/pods"
+	"github.com/lockstep-db/lockstep/controllers/objects/routes"
+	"github.com/lockstep-db/lockstep/controllers/objects/scope"
+	"github.com/lockstep-db/lockstep/controllers/objects/status"
+	"github.com/lockstep-db/lockstep/controllers/objects/users"
+	"github.com/lockstep-db/lockstep/controllers/objects/volumes"
 )
 
 // pass is one reconcile of one cluster.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/internal/failover"
-	"github.com/lockstep-db/lockstep/internal/liveness"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/liveness"
 )
 
 // What the fleet does about a status that is overdue. Either the instance has failed, or the operator is short of CPU and

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/internal/growth"
+	"github.com/lockstep-db/lockstep/controllers/growth"
 )
 
 const (

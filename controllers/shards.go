@@ -10,11 +10,11 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/backup"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/internal/backup"
-	"github.com/lockstep-db/lockstep/controllers/internal/scope"
-	"github.com/lockstep-db/lockstep/controllers/internal/sets"
-	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
+	"github.com/lockstep-db/lockstep/controllers/objects/scope"
+	"github.com/lockstep-db/lockstep/controllers/sets"
 )
 
 var errNoSlots = errors.New("the connection to the instance cannot carry requests about slots")

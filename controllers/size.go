@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 
-	"github.com/lockstep-db/lockstep/controllers/internal/growth"
+	"github.com/lockstep-db/lockstep/controllers/growth"
 )
 
 // sizeIsStored reports whether the status has the size with which the pods were compared.

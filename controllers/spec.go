@@ -10,9 +10,9 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/human"
-	"github.com/lockstep-db/lockstep/controllers/internal/pods"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/pods"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // unchecked are the parts of a spec that the API server cannot validate.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/internal/scope"
+	"github.com/lockstep-db/lockstep/controllers/objects/scope"
 )
 
 // offsetsEvery is how often offsets and lags are refreshed in the status when

@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/failover"
-	"github.com/lockstep-db/lockstep/internal/liveness/socket"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
+	"github.com/lockstep-db/lockstep/internal/socket"
 )
 
 // Succession lets a standby lead as soon as the leader has ended, or is cut off. Otherwise it

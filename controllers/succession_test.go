@@ -10,8 +10,8 @@ import (
 
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
-	"github.com/lockstep-db/lockstep/internal/failover"
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // standby watches a leader that listens on this machine.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
+	"github.com/lockstep-db/lockstep/controllers/fleet/schedule"
 )
 
 // upgradeFailed reports whether a cluster was broken when its status was written, and has the same spec still.

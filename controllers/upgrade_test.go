@@ -12,8 +12,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/schedule"
+	"github.com/lockstep-db/lockstep/controllers/fleet/schedule"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // leaderOf is an operator that has just begun to lead, and finds these clusters.

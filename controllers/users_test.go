@@ -14,8 +14,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/credentials"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/credentials"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 func (s *scene) secret(name string) *corev1.Secret {

@@ -10,7 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/internal/growth"
+	"github.com/lockstep-db/lockstep/controllers/growth"
 )
 
 var testNow = time.Date(2026, 7, 1, 12, 0, 0, 0, time.UTC)

@@ -6,9 +6,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // acceptsPerEvent bounds how many clients are accepted in a row, as Redis does.

@@ -3,8 +3,8 @@ package server
 import (
 	"slices"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/proxy"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/proxy"
 )
 
 // Replicas must not have to compete with applications for connections: a pool that takes every

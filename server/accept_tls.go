@@ -4,7 +4,7 @@ import (
 	"errors"
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // Package wire does the handshakes. This file says which clients of the TLS port become connections.

@@ -4,11 +4,11 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/acl"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/shard"
+	"github.com/lockstep-db/lockstep/server/client/acl"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/data/command"
 	"github.com/lockstep-db/lockstep/server/replication"
+	"github.com/lockstep-db/lockstep/server/shard"
 )
 
 // What package admit is asked: the command, its client, and the server's state.

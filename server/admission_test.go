@@ -5,9 +5,9 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/instancetest"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/process/config"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
 )
 
 // stillPrimary is a stillServer that an operator has promoted.

@@ -1,8 +1,8 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
 )
 
 // The AOF as the server has it: package commit says what goes into it and who waits for it, and package live

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 // The name stood before all that the turn had added. Killed between the two, a new primary came back

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
-	"github.com/lockstep-db/lockstep/server/internal/keys"
-	"github.com/lockstep-db/lockstep/server/log/aof"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/client/keys"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
+	"github.com/lockstep-db/lockstep/server/net/resp"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
 )
 
 // aofReplay executes the commands of the log, as a replica does those of its primary: a

@@ -4,9 +4,9 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/arg"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/client/arg"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // Errors that several commands of this package answer with.

@@ -3,8 +3,8 @@ package server
 import (
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/resp"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // The server first reads requests from several clients, and then executes them one

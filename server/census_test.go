@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/internal/wire"
+	"github.com/lockstep-db/lockstep/server/net/wire"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 // Each INFO visited all connections twice, and client libraries send one on each new connection.

@@ -6,7 +6,7 @@ import (
 	"runtime/debug"
 	"slices"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // Client eviction (maxmemory-clients): while all clients together occupy more

@@ -5,8 +5,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/server/reactor"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // Clients that block get no reply, so nothing ended their batch early, and all of them were in memory at once.

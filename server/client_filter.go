@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // clientFilter is what CLIENT LIST and CLIENT KILL select by. A connection must meet every

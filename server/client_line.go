@@ -1,9 +1,9 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/internal/pubsub"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/client/pubsub"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 // clientLine describes a connection as CLIENT LIST does.

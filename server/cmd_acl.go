@@ -1,10 +1,10 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/acl"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/durable"
-	"github.com/lockstep-db/lockstep/server/internal/accounts"
+	"github.com/lockstep-db/lockstep/server/client/accounts"
+	"github.com/lockstep-db/lockstep/server/client/acl"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/durable"
 )
 
 // The subcommands of ACL that work on a file. Package accounts has the others.

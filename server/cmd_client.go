@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/arg"
-	"github.com/lockstep-db/lockstep/server/internal/pause"
+	"github.com/lockstep-db/lockstep/server/client/arg"
+	"github.com/lockstep-db/lockstep/server/client/pause"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 func (s *Server) clientSpec() *command.Spec {

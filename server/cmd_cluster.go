@@ -1,8 +1,8 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 const errClusterOff command.ReplyError = "ERR This instance has cluster support disabled"

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/internal/keymetrics"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/arg"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/client/arg"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 func (s *Server) configSpec() *command.Spec {

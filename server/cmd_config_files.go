@@ -7,8 +7,8 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 func (s *Server) cmdConfigRewrite(call *command.Call) {

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/dataset"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/keys"
-	"github.com/lockstep-db/lockstep/server/internal/persist"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/client/keys"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/dataset"
+	"github.com/lockstep-db/lockstep/server/disk/persist"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 func (s *Server) debugSpec() *command.Spec {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/keys"
-	"github.com/lockstep-db/lockstep/server/internal/persist"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/client/keys"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/disk/persist"
 )
 
 const (

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/dataset"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/dataset"
+	"github.com/lockstep-db/lockstep/server/data/store"
 )
 
 // The subcommands of DEBUG that show internals.

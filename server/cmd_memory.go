@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"runtime/debug"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/arg"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
+	"github.com/lockstep-db/lockstep/server/client/arg"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 func (s *Server) memorySpec() *command.Spec {

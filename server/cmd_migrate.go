@@ -5,10 +5,10 @@ import (
 	"net"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/dataset"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/migrate"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/dataset"
+	"github.com/lockstep-db/lockstep/server/data/migrate"
 )
 
 // MIGRATE moves keys to another server. A goroutine talks to that server (package migrate). Until

@@ -4,13 +4,13 @@ import (
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/internal/archive/upstream"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/proxy"
-	"github.com/lockstep-db/lockstep/server/internal/shard"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/net/proxy"
+	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication"
+	"github.com/lockstep-db/lockstep/server/replication/link"
+	"github.com/lockstep-db/lockstep/server/shard"
 )
 
 // Refusals of the replication commands, as Redis spells them where it has them.

@@ -1,10 +1,10 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/scripts"
-	"github.com/lockstep-db/lockstep/server/script"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/script"
+	"github.com/lockstep-db/lockstep/server/data/scripts"
 )
 
 // scriptSpecs are the commands about scripts.

@@ -3,7 +3,7 @@ package server
 import (
 	"fmt"
 
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // serverSpecs are the commands about the process.

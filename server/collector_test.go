@@ -7,9 +7,9 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/log/aof"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // A start with four pieces of 18 MiB under way did not fit the 256 MiB in which they had been written.

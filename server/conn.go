@@ -3,15 +3,15 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/acl"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/pubsub"
-	"github.com/lockstep-db/lockstep/server/internal/waits"
-	"github.com/lockstep-db/lockstep/server/internal/watch"
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/client/acl"
+	"github.com/lockstep-db/lockstep/server/client/pubsub"
+	"github.com/lockstep-db/lockstep/server/client/watch"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/resp"
+	"github.com/lockstep-db/lockstep/server/net/wire"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/replication/link"
+	"github.com/lockstep-db/lockstep/server/report/waits"
 )
 
 const (

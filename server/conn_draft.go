@@ -3,8 +3,8 @@ package server
 import (
 	"bytes"
 
-	"github.com/lockstep-db/lockstep/server/resp"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // The server receives a large value straight into its place in the keyspace, as soon as it

@@ -1,6 +1,6 @@
 package server
 
-import "github.com/lockstep-db/lockstep/server/internal/admit"
+import "github.com/lockstep-db/lockstep/server/client/admit"
 
 // isHeld reports whether c is held back with requests that this server may still run.
 func (c *conn) isHeld() bool {

@@ -5,8 +5,8 @@ import (
 	"iter"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // What becomes of requests that are held back when their client leaves.

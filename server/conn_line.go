@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/repeated"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/process/repeated"
 )
 
 // line is the clients that are held back. Under overload the server has room for the writes of only a few of them. The

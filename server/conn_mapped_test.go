@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/reactor"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/resp"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // unreadClient is a connection whose peer reads nothing. It runs on the reactor.

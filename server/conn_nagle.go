@@ -3,7 +3,7 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // A client that leaves Nagle's algorithm on holds back the end of a request until the beginning is

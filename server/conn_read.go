@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // readable reads what has arrived and executes it, now or in a batch with other

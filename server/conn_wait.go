@@ -1,8 +1,8 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
 )
 
 // blocking is why a connection waits, and how to end the wait.

@@ -3,8 +3,8 @@ package server
 import (
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
 )
 
 func (s *Server) connEvents(c *conn) {

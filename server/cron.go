@@ -4,7 +4,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/idle"
+	"github.com/lockstep-db/lockstep/server/process/idle"
 )
 
 const (

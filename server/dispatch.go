@@ -3,11 +3,11 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/internal/transfer"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
+	"github.com/lockstep-db/lockstep/server/shard/transfer"
 )
 
 // request takes one request of size bytes through admission to its command. It returns false when

@@ -70,6 +70,6 @@
 //	             that are passed on to the next primary
 //
 // The package must not know about Kubernetes. Commands about keys are in
-// server/command; they see the keyspace and a reply writer, and nothing of this
+// server/data/command; they see the keyspace and a reply writer, and nothing of this
 // package.
 package server

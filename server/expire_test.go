@@ -5,12 +5,12 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/log/aof"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/process/config"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
 )
 
 // stillServer is a server that does not run, so that a test can set its clock.

@@ -4,10 +4,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/earlyclose"
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/net/earlyclose"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/wire"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // replicaConn is the connection of a client that has introduced itself as a replica. See

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/durable"
-	"github.com/lockstep-db/lockstep/server/internal/accounts"
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/tlsconf"
+	"github.com/lockstep-db/lockstep/server/client/accounts"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/durable"
+	"github.com/lockstep-db/lockstep/server/net/tlsconf"
+	"github.com/lockstep-db/lockstep/server/net/wire"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 // ACL LOAD and CONFIG SET need something from files before they can run: the users, certificates, or the

@@ -3,8 +3,8 @@ package server
 import (
 	"bytes"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/durable"
 )
 
 // fileWork is what the server does with files beside its log and its snapshots. The jobs run outside the

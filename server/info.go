@@ -10,10 +10,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/reactor"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/resp"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 type infoSection struct {

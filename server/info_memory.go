@@ -4,9 +4,9 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/process"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/process"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 // memoryPeak follows how much memory is in use.

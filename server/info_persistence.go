@@ -3,8 +3,8 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 func (s *Server) infoPersistence(b *telemetry.Info) {

@@ -4,9 +4,9 @@ import (
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/internal/lineage"
-	"github.com/lockstep-db/lockstep/server/internal/standby"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/replication/link"
+	"github.com/lockstep-db/lockstep/server/replication/standby"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 // infoReplication writes the section with the names that clients, sentinels and operators look

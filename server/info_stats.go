@@ -3,9 +3,9 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/acl"
-	"github.com/lockstep-db/lockstep/server/internal/pubsub"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
+	"github.com/lockstep-db/lockstep/server/client/acl"
+	"github.com/lockstep-db/lockstep/server/client/pubsub"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 func (s *Server) infoStats(b *telemetry.Info) {

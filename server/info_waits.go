@@ -4,9 +4,9 @@ import (
 	"os"
 
 	"github.com/lockstep-db/lockstep/internal/cgroup"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/internal/waits"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
+	"github.com/lockstep-db/lockstep/server/report/waits"
 )
 
 // noteWait is called whenever c may have begun or ceased to wait, with its request or with its replies.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
-	"github.com/lockstep-db/lockstep/server/internal/persist"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
+	"github.com/lockstep-db/lockstep/server/disk/persist"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // faultyFiles is a persist.Host whose steps outside the event loop are numbered. The step with the number at fails, or

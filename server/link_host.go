@@ -3,10 +3,10 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/pause"
-	"github.com/lockstep-db/lockstep/server/internal/revealed"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/client/pause"
+	"github.com/lockstep-db/lockstep/server/client/revealed"
+	"github.com/lockstep-db/lockstep/server/process/config"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // linkHost is the server as the packages link, commit and live see it: data, sockets and time.

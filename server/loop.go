@@ -3,10 +3,10 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/internal/waits"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
+	"github.com/lockstep-db/lockstep/server/report/waits"
 )
 
 // loop serves until the server has stopped. In each turn it executes what has arrived and

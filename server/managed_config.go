@@ -5,9 +5,9 @@ import (
 	"os"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/declared"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/process/config"
+	"github.com/lockstep-db/lockstep/server/process/declared"
 )
 
 // errConfigDeclared answers a CONFIG REWRITE that has failed on the read-only file of a pod.

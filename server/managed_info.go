@@ -3,7 +3,7 @@ package server
 import (
 	"strings"
 
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 // infoLockstep writes what an instance of a cluster knows of its role. A server without

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/admin"
-	"github.com/lockstep-db/lockstep/server/earlyclose"
+	"github.com/lockstep-db/lockstep/server/net/earlyclose"
+	"github.com/lockstep-db/lockstep/server/report/admin"
 )
 
 // startManaged publishes the first status and serves the instance API, health and

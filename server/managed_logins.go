@@ -3,8 +3,8 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/acl"
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/client/acl"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // A password that an instance of a cluster does not know may be new: the operator reads the

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/proxy"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/proxy"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // After a switchover, package proxy gets the clients that the old primary had as soon as they send

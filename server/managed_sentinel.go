@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/internal/sentinel"
-	"github.com/lockstep-db/lockstep/server/origin"
+	"github.com/lockstep-db/lockstep/server/client/sentinel"
+	"github.com/lockstep-db/lockstep/server/replication/origin"
 )
 
 var errSentinelAlone = errors.New("lockstep-sentinel-port needs lockstep-managed yes, and replica-announce-ip with the name by which clients reach this instance")

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/internal/persist"
-	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/server/disk/persist"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
 )
 
 // This file shuts down a server of a cluster. Its status says at once that it is stopping, and

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/transfer"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/shard/transfer"
 )
 
 const (

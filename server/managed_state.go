@@ -11,15 +11,15 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/server/internal/backpressure"
-	"github.com/lockstep-db/lockstep/server/internal/declared"
-	"github.com/lockstep-db/lockstep/server/internal/keystats"
-	"github.com/lockstep-db/lockstep/server/internal/relay"
-	"github.com/lockstep-db/lockstep/server/internal/setaside"
-	"github.com/lockstep-db/lockstep/server/internal/shard"
-	"github.com/lockstep-db/lockstep/server/internal/transfer"
-	"github.com/lockstep-db/lockstep/server/reactor"
-	"github.com/lockstep-db/lockstep/server/role"
+	"github.com/lockstep-db/lockstep/server/client/backpressure"
+	"github.com/lockstep-db/lockstep/server/disk/setaside"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/process/declared"
+	"github.com/lockstep-db/lockstep/server/replication/relay"
+	"github.com/lockstep-db/lockstep/server/replication/role"
+	"github.com/lockstep-db/lockstep/server/report/keystats"
+	"github.com/lockstep-db/lockstep/server/shard"
+	"github.com/lockstep-db/lockstep/server/shard/transfer"
 )
 
 var (

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/admin"
-	"github.com/lockstep-db/lockstep/server/internal/process"
+	"github.com/lockstep-db/lockstep/server/process"
+	"github.com/lockstep-db/lockstep/server/report/admin"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 	"sync"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/acl"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/client/acl"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/durable"
 )
 
 // The users of an instance in a cluster. The operator always sends the whole list. Until it has

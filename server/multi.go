@@ -5,10 +5,10 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/shard"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/shard"
 )
 
 const (

@@ -3,8 +3,8 @@ package server
 import (
 	"math"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 // outputCheck is lower than every sensible output limit, so that the server need not check the

@@ -3,10 +3,10 @@ package server
 import (
 	"slices"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/backpressure"
-	"github.com/lockstep-db/lockstep/server/internal/scripts"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/client/backpressure"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/scripts"
 )
 
 // The server as package backpressure sees it, and what a wait for growth means for clients.

@@ -1,11 +1,11 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/acl"
-	"github.com/lockstep-db/lockstep/server/internal/accounts"
-	"github.com/lockstep-db/lockstep/server/internal/proxy"
-	"github.com/lockstep-db/lockstep/server/internal/pubsub"
-	"github.com/lockstep-db/lockstep/server/internal/tracking"
+	"github.com/lockstep-db/lockstep/server/client/accounts"
+	"github.com/lockstep-db/lockstep/server/client/acl"
+	"github.com/lockstep-db/lockstep/server/client/pubsub"
+	"github.com/lockstep-db/lockstep/server/client/tracking"
+	"github.com/lockstep-db/lockstep/server/net/proxy"
 )
 
 // A connection as the server's parts see it. Their interfaces describe the methods; those that send

@@ -6,8 +6,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/server/reactor"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // stillClient is a client of a stillServer.

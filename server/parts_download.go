@@ -1,8 +1,8 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // downloadFlags are those of the commands by which tools read files. They work in any role, and with stale data.

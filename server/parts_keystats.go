@@ -3,8 +3,8 @@ package server
 import (
 	"slices"
 
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // The server as package keystats sees it. Its Host interface describes the methods.

@@ -1,9 +1,9 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // lostWritesSpec is the subcommand of REPLCHECK by which a tool lists and downloads saved tails.

@@ -5,13 +5,13 @@ import (
 	"path/filepath"
 
 	"github.com/lockstep-db/lockstep/internal/cgroup"
-	"github.com/lockstep-db/lockstep/server/internal/persist"
-	"github.com/lockstep-db/lockstep/server/internal/process"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/log/aof"
-	"github.com/lockstep-db/lockstep/server/rdb"
-	"github.com/lockstep-db/lockstep/server/script"
-	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/server/data/script"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/disk/persist"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
+	"github.com/lockstep-db/lockstep/server/process"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // The server as package persist sees it, whose Host interface describes the methods, and the snapshots that package

@@ -1,10 +1,10 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/setaside"
-	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/setaside"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
 )
 
 // The server as package setaside sees it. Its Host interface describes the methods.

@@ -9,14 +9,14 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/internal/slots/move"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/keys"
-	"github.com/lockstep-db/lockstep/server/internal/shard"
-	"github.com/lockstep-db/lockstep/server/internal/transfer"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/client/keys"
+	"github.com/lockstep-db/lockstep/server/data/command"
 	"github.com/lockstep-db/lockstep/server/replication"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/replication/link"
+	"github.com/lockstep-db/lockstep/server/shard"
+	"github.com/lockstep-db/lockstep/server/shard/move"
+	"github.com/lockstep-db/lockstep/server/shard/transfer"
 )
 
 // The server as the packages shard and transfer see it. Their Host interfaces describe the methods.

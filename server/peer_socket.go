@@ -6,10 +6,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/reactor"
-	"github.com/lockstep-db/lockstep/server/tlslink"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/tlslink"
+	"github.com/lockstep-db/lockstep/server/net/wire"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // dialPeer connects to another server, and calls then once, unless cancel is called before. It gives up

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 
 	"github.com/lockstep-db/lockstep/internal/cgroup"
-	"github.com/lockstep-db/lockstep/server/internal/process"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/internal/wire"
+	"github.com/lockstep-db/lockstep/server/net/wire"
+	"github.com/lockstep-db/lockstep/server/process"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 // What package process has to know of this server.

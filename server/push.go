@@ -1,8 +1,8 @@
 package server
 
 import (
-	"github.com/lockstep-db/lockstep/server/resp"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // Messages that a connection gets without a request: those of channels, and invalidations

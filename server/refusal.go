@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/client/admit"
 )
 
 // A primary with a role and a lease can still refuse writes: when its disk fails, when its memory

@@ -3,9 +3,9 @@ package server
 import (
 	"fmt"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/arg"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/client/arg"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // What a client is told of a command that does not run. These texts name what package admit does not know.

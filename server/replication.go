@@ -10,15 +10,15 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
-	"github.com/lockstep-db/lockstep/server/internal/pause"
-	"github.com/lockstep-db/lockstep/server/internal/relay"
-	"github.com/lockstep-db/lockstep/server/internal/replcheck"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/client/pause"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
+	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/replication/link"
+	"github.com/lockstep-db/lockstep/server/replication/relay"
+	"github.com/lockstep-db/lockstep/server/replication/replcheck"
 )
 
 // replState is this server's Node, with the parts of replication that concern clients and

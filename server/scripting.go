@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
-	"github.com/lockstep-db/lockstep/server/internal/scripts"
-	"github.com/lockstep-db/lockstep/server/internal/shard"
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/script"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/data/script"
+	"github.com/lockstep-db/lockstep/server/data/scripts"
+	"github.com/lockstep-db/lockstep/server/net/wire"
+	"github.com/lockstep-db/lockstep/server/shard"
 )
 
 // scripting runs scripts and functions, and is the server as they see it. The commands

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/keys"
-	"github.com/lockstep-db/lockstep/server/internal/telemetry"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/client/keys"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/report/telemetry"
 )
 
 // While a script runs for longer than busy-reply-threshold, the server handles its other clients

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/scripts"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/data/scripts"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
 )
 
 // What was accepted once must load wherever it is needed, on a machine that is slower, too.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
-	"github.com/lockstep-db/lockstep/server/internal/pause"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/client/pause"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
 )
 
 // shutdownOptions is what SHUTDOWN or a signal asked for.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/internal/pause"
+	"github.com/lockstep-db/lockstep/server/client/pause"
 )
 
 // A primary with a volume can save the writes that its replicas lack, and come back with them. A primary whose data ends with

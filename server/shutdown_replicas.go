@@ -3,7 +3,7 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // A shutdown blocks writes so that replicas can catch up. This file tells when that would be in vain.

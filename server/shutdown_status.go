@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/diskio"
+	"github.com/lockstep-db/lockstep/server/disk/diskio"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 // ExitStatus returns the status with which a process should end whose server has failed with err, and the error to show.

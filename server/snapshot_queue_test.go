@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/datadir/live"
-	"github.com/lockstep-db/lockstep/server/internal/persist"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
+	"github.com/lockstep-db/lockstep/server/disk/persist"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
+	"github.com/lockstep-db/lockstep/server/process/config"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 const (

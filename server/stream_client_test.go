@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // A replica built the reply to each LPOP of its primary, and kept the buffer of the largest for as long as the link.

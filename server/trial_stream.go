@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockstep-db/lockstep/server/internal/contenthash"
-	"github.com/lockstep-db/lockstep/server/resp"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/net/resp"
+	"github.com/lockstep-db/lockstep/server/replication/contenthash"
 )
 
 // StreamTrial does what a replica would have done with a full resync that was recorded. Unlike a replica it goes on

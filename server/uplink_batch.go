@@ -3,8 +3,8 @@ package server
 import (
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/wire"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/net/wire"
 )
 
 // batchedLink implements batching.Link, which documents its methods.

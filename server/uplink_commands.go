@@ -5,10 +5,10 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/batching"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/reactor"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/replication/batching"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // primaryStream executes the commands of the primary that this server follows.

@@ -4,7 +4,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/internal/batching"
+	"github.com/lockstep-db/lockstep/server/replication/batching"
 )
 
 // primarySocket is the connection to the primary. A client gets one read in a turn. That is not enough for

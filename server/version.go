@@ -2,7 +2,7 @@ package server
 
 import (
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/script"
+	"github.com/lockstep-db/lockstep/server/data/script"
 )
 
 // compatVersion is the version of Redis that snapshots name. Clients are told lockstep-redis-version.

@@ -40,7 +40,7 @@ func TestOnlyTheCommitCoreChangesRolesAndReleasesReplies(t *testing.T) {
 		`|(repl|node)\.(Append|Rename|Tick)$|machine\.(Pause|Resume)$`)
 	releases := regexp.MustCompile(`\.out\.(Release|Advance)$`)
 	viaCore, released := 0, 0
-	for _, dir := range []string{"server", "server/internal/datadir/live"} {
+	for _, dir := range []string{"server", "server/disk/datadir/live"} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {
 			selector, ok := n.(*ast.SelectorExpr)
 			if !ok {

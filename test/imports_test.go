@@ -76,7 +76,7 @@ var rules = []struct {
 	},
 	{
 		name:   "the hand-over of slots has neither sockets nor data",
-		from:   "internal/slots/...",
+		from:   "server/shard/move",
 		never:  below(module+"/server", module+"/controllers", "os"),
 		itself: true,
 		why:    "the simulation must run the same code as the server",
@@ -89,8 +89,8 @@ var rules = []struct {
 	},
 	{
 		name:   "the answers to Sentinel's clients change nothing",
-		from:   "server/internal/sentinel",
-		never:  exactly(module+"/server", module+"/server/link", module+"/server/role", module+"/server/store"),
+		from:   "server/client/sentinel",
+		never:  exactly(module+"/server", module+"/server/replication/link", module+"/server/replication/role", module+"/server/data/store"),
 		itself: true,
 		why:    "they report what the operator has decided; a second party that elects would risk split brain",
 	},
@@ -109,7 +109,7 @@ var rules = []struct {
 	{
 		name:  "the operator's decisions do not reach Kubernetes' machinery",
 		from:  "controllers/decide",
-		never: below("k8s.io/client-go", "sigs.k8s.io/controller-runtime", module+"/controllers/pki"),
+		never: below("k8s.io/client-go", "sigs.k8s.io/controller-runtime", module+"/controllers/objects/pki"),
 		why:   "they know what was observed and nothing else, and the simulation links them",
 	},
 	{
@@ -121,14 +121,14 @@ var rules = []struct {
 	},
 	{
 		name:   "the failover driver has no goroutines, clients or sockets",
-		from:   "internal/failover",
+		from:   "controllers/decide/failover",
 		never:  either(exactly("context", "net", "net/http", "os", "sync"), below("k8s.io/client-go", "sigs.k8s.io")),
 		itself: true,
 		why:    "the simulation runs the very code that grants leases and promotes",
 	},
 	{
 		name:   "the failure detector judges evidence, and collects none",
-		from:   "internal/liveness",
+		from:   "controllers/decide/liveness",
 		never:  either(exactly("context", "net", "os", "sync"), below("k8s.io", "sigs.k8s.io", module+"/controllers")),
 		itself: true,
 		why:    "the simulation runs the very code that declares a primary lost",
@@ -142,14 +142,14 @@ var rules = []struct {
 	},
 	{
 		name:   "the decision about a cluster's size talks to nobody, and knows no pod",
-		from:   "internal/sizing",
+		from:   "controllers/decide/sizing",
 		never:  either(exactly("context", "net", "os"), below("k8s.io/api", "k8s.io/client-go", "sigs.k8s.io", module+"/controllers")),
 		itself: true,
 		why:    "the simulation runs the very code that takes an instance out of service",
 	},
 	{
 		name:   "the decisions about consistency checks talk to nobody and wait for nothing",
-		from:   "internal/consistency",
+		from:   "controllers/decide/consistency",
 		never:  either(exactly("context", "net", "net/http", "os", "sync"), below("k8s.io/client-go", "sigs.k8s.io", module+"/controllers")),
 		itself: true,
 		why:    "the simulation runs the very code that replaces a replica's data",
@@ -168,143 +168,143 @@ var rules = []struct {
 	},
 	{
 		name:  "the keyspace is standard library only",
-		from:  "server/store/...",
+		from:  "server/data/store/...",
 		never: outsideStandardLibrary,
 		why:   "it knows neither connections nor replication",
 	},
 	{
 		name:  "the Lua machine is standard library only, and knows no server",
-		from:  "server/lua",
-		never: either(outsideStandardLibrary, othersOfThisModule("server/lua")),
+		from:  "server/data/lua",
+		never: either(outsideStandardLibrary, othersOfThisModule("server/data/lua")),
 		why:   "what a script can reach is decided by package script",
 	},
 	{
 		name:  "the reactor is standard library only, and knows no client",
-		from:  "server/reactor",
-		never: either(outsideStandardLibrary, othersOfThisModule("server/reactor")),
+		from:  "server/net/reactor",
+		never: either(outsideStandardLibrary, othersOfThisModule("server/net/reactor")),
 		why:   "it says what can be read and written; what that means, and in which order, is read in the server's loop",
 	},
 	{
 		name:  "files are replaced by a package that does not know what they hold",
-		from:  "server/durable",
-		never: either(outsideStandardLibrary, othersOfThisModule("server/durable")),
+		from:  "server/disk/durable",
+		never: either(outsideStandardLibrary, othersOfThisModule("server/disk/durable")),
 		why:   "snapshots, roles, settings and users rely on the same promise about a power loss",
 	},
 	{
 		name:  "the log on disk knows neither the data nor the server",
-		from:  "server/log/aof",
-		never: exactly(module+"/server", module+"/server/command", module+"/server/config", module+"/server/link", module+"/server/reactor", module+"/server/store"),
+		from:  "server/disk/aof",
+		never: exactly(module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/replication/link", module+"/server/net/reactor", module+"/server/data/store"),
 		why:   "it keeps a stream of bytes, and a test can lose what was not synced",
 	},
 	{
 		name:  "what asks a server outside the cluster knows nothing of this one",
-		from:  "server/origin",
-		never: exactly(module+"/server", module+"/server/command", module+"/server/config", module+"/server/link", module+"/server/reactor", module+"/server/store"),
+		from:  "server/replication/origin",
+		never: exactly(module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/replication/link", module+"/server/net/reactor", module+"/server/data/store"),
 		why:   "it waits for the network, which the reactor must never do",
 	},
 	{
 		name:  "snapshots know neither clients nor commands",
-		from:  "server/snapshot",
-		never: exactly("net/http", module+"/server", module+"/server/command", module+"/server/config", module+"/server/log", module+"/server/script"),
+		from:  "server/disk/snapshot",
+		never: exactly("net/http", module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/replication/log", module+"/server/data/script"),
 		why:   "who gets a snapshot, and when one is due, is decided by the server; this package needs a keyspace and a reactor",
 	},
 	{
 		name:  "new data directories are filled without a server",
-		from:  "server/seed",
-		never: exactly(module+"/server", module+"/server/command", module+"/server/link"),
+		from:  "server/disk/seed",
+		never: exactly(module+"/server", module+"/server/data/command", module+"/server/replication/link"),
 		why:   "it runs before the server, and beside the one whose files it reads",
 	},
 	{
 		name:  "the judge of data directories knows neither a server nor commands",
-		from:  "server/internal/datadir",
-		never: exactly(module+"/server", module+"/server/command", module+"/server/config", module+"/server/link"),
+		from:  "server/disk/datadir",
+		never: exactly(module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/replication/link"),
 		why:   "the start, check and --seed must get the same answer from the same files",
 	},
 	{
 		name:  "telemetry knows neither connections nor replication",
-		from:  "server/internal/telemetry",
-		never: exactly(module+"/server", module+"/server/link", module+"/server/internal/commit", module+"/server/internal/wire"),
+		from:  "server/report/telemetry",
+		never: exactly(module+"/server", module+"/server/replication/link", module+"/server/replication/commit", module+"/server/net/wire"),
 		why:   "it records what commands cost, and decides nothing",
 	},
 	{
 		name:  "what tunes the process knows neither data nor clients",
-		from:  "server/internal/process",
-		never: exactly(module+"/server", module+"/server/command", module+"/server/config", module+"/server/reactor", module+"/server/store"),
+		from:  "server/process",
+		never: exactly(module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/net/reactor", module+"/server/data/store"),
 		why:   "it is told their sizes",
 	},
 	{
 		name:  "scripts see the server through an interface",
-		from:  "server/script",
-		never: below(module+"/server/command", module+"/server/store", module+"/server/replication"),
+		from:  "server/data/script",
+		never: below(module+"/server/data/command", module+"/server/data/store", module+"/server/replication"),
 		why:   "the sandbox does not decide what may run",
 	},
 	{
 		name:  "commands see a keyspace, and neither sockets nor files",
-		from:  "server/command",
-		never: exactly("net", "net/http", "os", module+"/server", module+"/server/link", module+"/server/log", module+"/server/reactor"),
+		from:  "server/data/command",
+		never: exactly("net", "net/http", "os", module+"/server", module+"/server/replication/link", module+"/server/replication/log", module+"/server/net/reactor"),
 		why:   "the caller knows who asks, what time it is, and what becomes of the effects",
 	},
 	{
 		name:   "users are a value",
-		from:   "server/acl",
-		never:  exactly("net", "os", module+"/server/store", module+"/server/reactor"),
+		from:   "server/client/acl",
+		never:  exactly("net", "os", module+"/server/data/store", module+"/server/net/reactor"),
 		itself: true,
 		why:    "whether a command may run depends on the users and the command, and on nothing else",
 	},
 	{
 		name:  "the instance API sees the server through an interface",
-		from:  "server/admin",
-		never: exactly(module+"/server", module+"/server/command", module+"/server/link", module+"/server/log", module+"/server/reactor", module+"/server/store"),
+		from:  "server/report/admin",
+		never: exactly(module+"/server", module+"/server/data/command", module+"/server/replication/link", module+"/server/replication/log", module+"/server/net/reactor", module+"/server/data/store"),
 		why:   "it has to answer while the reactor is busy",
 	},
 	{
 		name:  "settings do not know what they do",
-		from:  "server/config",
-		never: exactly(module+"/server", module+"/server/link", module+"/server/reactor", module+"/server/store"),
+		from:  "server/process/config",
+		never: exactly(module+"/server", module+"/server/replication/link", module+"/server/net/reactor", module+"/server/data/store"),
 		why:   "package server applies them, in one place",
 	},
 	{
 		name:  "values travel between the keyspace and its formats, and nowhere else",
-		from:  "server/dataset",
-		never: exactly("net", "os", module+"/server", module+"/server/command", module+"/server/reactor"),
+		from:  "server/data/dataset",
+		never: exactly("net", "os", module+"/server", module+"/server/data/command", module+"/server/net/reactor"),
 		why:   "snapshots, DUMP, RESTORE and digests must agree about every value",
 	},
 	{
 		name:  "the log in memory is standard library only, and knows neither replicas nor commands",
-		from:  "server/log",
-		never: either(outsideStandardLibrary, othersOfThisModule("server/log")),
+		from:  "server/replication/log",
+		never: either(outsideStandardLibrary, othersOfThisModule("server/replication/log")),
 		why:   "it numbers bytes and keeps them for its readers",
 	},
 	{
 		name:  "the snapshot format knows bytes, and no keyspace",
-		from:  "server/rdb",
-		never: exactly("net", "os", module+"/server", module+"/server/command", module+"/server/reactor", module+"/server/store"),
+		from:  "server/disk/rdb",
+		never: exactly("net", "os", module+"/server", module+"/server/data/command", module+"/server/net/reactor", module+"/server/data/store"),
 		why:   "tools read snapshots without a server, and its data comes from strangers",
 	},
 	{
 		name:   "a cluster's objects are built without asking anybody",
-		from:   "controllers/desired",
+		from:   "controllers/objects/desired",
 		never:  exactly("context", "net/http", "os", "sync"),
 		itself: true,
 		why:    "the same spec gives the same objects, so that they can be compared",
 	},
 	{
 		name:   "certificates and passwords are values",
-		from:   "controllers/pki",
+		from:   "controllers/objects/pki",
 		never:  below("k8s.io", "sigs.k8s.io"),
 		itself: true,
 		why:    "where they are stored is decided by the operator",
 	},
 	{
 		name:   "whether a password is valid depends on the book and the time",
-		from:   "controllers/credentials",
+		from:   "controllers/objects/credentials",
 		never:  below("k8s.io", "sigs.k8s.io"),
 		itself: true,
 		why:    "where it is stored is decided by the operator",
 	},
 	{
 		name:  "the wire format is standard library only",
-		from:  "server/resp",
+		from:  "server/net/resp",
 		never: outsideStandardLibrary,
 		why:   "it knows neither connections nor replication",
 	},
@@ -316,15 +316,16 @@ var rules = []struct {
 	},
 	{
 		name:   "replication's links have no goroutines, files or clocks of their own",
-		from:   "server/link",
-		never:  exactly("context", "os", "sync", module+"/server/reactor", module+"/server/store", module+"/server/command", module+"/server/snapshot"),
+		from:   "server/replication/link",
+		never:  exactly("context", "os", "sync", module+"/server/net/reactor", module+"/server/data/store", module+"/server/data/command", module+"/server/disk/snapshot"),
 		itself: true,
 		why:    "a Host has the data and may wait; that is what lets the simulation drive several servers on one thread",
 	},
 	{
-		name:   "the commit core has no goroutines, files, sockets or data",
-		from:   "server/internal/commit",
-		never:  either(exactly("context", "net", "os", "sync", "syscall"), below(module+"/server/reactor", module+"/server/store", module+"/server/command", module+"/server/snapshot", module+"/server/internal")),
+		name: "the commit core has no goroutines, files, sockets or data",
+		from: "server/replication/commit",
+		never: either(exactly("context", "net", "os", "sync", "syscall"), except(below(module+"/server"),
+			"server/disk/aof", "server/process/config", "server/replication", "server/replication/link", "server/replication/role")),
 		itself: true,
 		why:    "the simulation runs the very code that decides whether a write is safe",
 	},
@@ -336,28 +337,28 @@ var rules = []struct {
 	},
 	{
 		name:   "admission sees neither connections nor data",
-		from:   "server/internal/admit",
-		never:  either(exactly("context", "net", "os", "sync", "syscall"), below(module+"/server/reactor", module+"/server/store", module+"/server/config", module+"/server/internal/wire")),
+		from:   "server/client/admit",
+		never:  either(exactly("context", "net", "os", "sync", "syscall"), below(module+"/server/net/reactor", module+"/server/data/store", module+"/server/process/config", module+"/server/net/wire")),
 		itself: true,
 		why:    "same input, same verdict: every entry and the simulation ask the one function",
 	},
 	{
 		name:   "the AOF's disk work knows neither clients nor keys",
-		from:   "server/internal/datadir/live",
-		never:  exactly("net", module+"/server/command", module+"/server/store", module+"/server/role", module+"/server/internal/wire"),
+		from:   "server/disk/datadir/live",
+		never:  exactly("net", module+"/server/data/command", module+"/server/data/store", module+"/server/replication/role", module+"/server/net/wire"),
 		itself: true,
 		why:    "it carries out what the commit core queues, and sees the data through an interface",
 	},
 	{
 		name:   "the wire knows neither commands nor whether a write is safe",
-		from:   "server/internal/wire",
-		never:  exactly(module+"/server/command", module+"/server/internal/commit", module+"/server/log/aof"),
+		from:   "server/net/wire",
+		never:  exactly(module+"/server/data/command", module+"/server/replication/commit", module+"/server/disk/aof"),
 		itself: true,
 		why:    "it sends what was released, and decides nothing",
 	},
 	{
 		name:   "the role machine sees no sockets",
-		from:   "server/role",
+		from:   "server/replication/role",
 		never:  exactly("net", "net/http"),
 		itself: true,
 		why:    "same input, same output: that is what lets the simulation drive it",
@@ -383,17 +384,19 @@ func TestImportRules(t *testing.T) {
 
 // The parts know a client through an interface, and changes of keys reach them through package observers alone.
 func TestTheServersPartsKnowNeitherSocketsNorEachOther(t *testing.T) {
-	const internal = module + "/server/internal/"
+	const server = module + "/server/"
 	parts := []string{
-		"backpressure", "blocked", "eviction", "expiry", "pause", "proxy", "pubsub", "revealed", "scripts", "tracking", "watch",
+		"client/backpressure", "client/blocked", "client/pause", "client/pubsub", "client/revealed", "client/tracking", "client/watch",
+		"data/eviction", "data/expiry", "data/scripts", "net/proxy",
 	}
-	imports := importsBelow(t, "server/internal/...")
+	forbidden := exactly("net", "os", "sync", server+"net/wire", server+"client/observers")
+	imports := importsBelow(t, "server/...")
 	for _, part := range parts {
-		if imports[internal+part] == nil {
+		if imports[server+part] == nil {
 			t.Errorf("there is no package %s", part)
 		}
-		for _, path := range imports[internal+part] {
-			if slices.Contains(parts, strings.TrimPrefix(path, internal)) || exactly("net", "os", "sync", internal+"wire", internal+"observers")(path) {
+		for _, path := range imports[server+part] {
+			if slices.Contains(parts, strings.TrimPrefix(path, server)) || forbidden(path) {
 				t.Errorf("%s imports %s", part, path)
 			}
 		}
@@ -405,8 +408,8 @@ func TestTheServersPartsKnowNeitherSocketsNorEachOther(t *testing.T) {
 func TestDecisionsReadNoClock(t *testing.T) {
 	clock := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
 	for _, dir := range []string{
-		"controllers/decide", "internal/consistency", "internal/failover", "internal/liveness", "internal/shardset", "internal/sizing",
-		"server/internal/admit", "server/internal/commit",
+		"controllers/decide", "controllers/decide/consistency", "controllers/decide/failover", "controllers/decide/liveness", "internal/shardset", "controllers/decide/sizing",
+		"server/client/admit", "server/replication/commit",
 	} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {
 			if _, ok := n.(*ast.GoStmt); ok {
@@ -478,6 +481,13 @@ func exactly(paths ...string) func(string) bool {
 // othersOfThisModule holds for all packages of this module but one.
 func othersOfThisModule(but string) func(string) bool {
 	return func(path string) bool { return below(module)(path) && path != module+"/"+but }
+}
+
+// except takes these packages of this module out of a rule.
+func except(rule func(string) bool, allowed ...string) func(string) bool {
+	return func(path string) bool {
+		return rule(path) && !slices.Contains(allowed, strings.TrimPrefix(path, module+"/"))
+	}
 }
 
 func either(a, b func(string) bool) func(string) bool {

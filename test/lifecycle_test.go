@@ -28,10 +28,11 @@ func TestPassGainsNoMethods(t *testing.T) {
 // The packages that keep a cluster's objects share one Scope. If one of them changed the observation or the decision, the others
 // would act on facts that no decision has seen.
 func TestKeepersOnlyReadTheObservation(t *testing.T) {
-	dirs, err := filepath.Glob("../controllers/internal/*")
+	dirs, err := filepath.Glob("../controllers/objects/*")
 	if err != nil || len(dirs) == 0 {
 		t.Fatalf("found %d packages: %v", len(dirs), err)
 	}
+	dirs = append(dirs, "controllers/backup", "controllers/growth", "controllers/growth/headroom", "controllers/sets")
 	shared := regexp.MustCompile(`^\w+(\.Scope)?(\.(State)$|(\.State)?\.(Obs|Decision)\b)`)
 	for _, dir := range dirs {
 		inspect(t, strings.TrimPrefix(dir, "../"), func(n ast.Node, at token.Position) {
@@ -57,11 +58,11 @@ func TestKeepersOnlyReadTheObservation(t *testing.T) {
 
 func TestOnlyTheLifecycleReadsItsFlags(t *testing.T) {
 	flag := regexp.MustCompile(`[sS]pec\.(Paused|Hibernated)$`)
-	for _, dir := range []string{"controllers", "controllers/decide", "controllers/desired", "controllers/internal/backup", "internal/failover",
-		"controllers/internal/certificates", "controllers/internal/pods", "controllers/internal/routes", "controllers/internal/users", "controllers/internal/volumes"} {
+	for _, dir := range []string{"controllers", "controllers/decide", "controllers/objects/desired", "controllers/backup", "controllers/decide/failover",
+		"controllers/objects/certificates", "controllers/objects/pods", "controllers/objects/routes", "controllers/objects/users", "controllers/objects/volumes"} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {
 			if s, ok := n.(*ast.SelectorExpr); ok && flag.MatchString(types.ExprString(s)) {
-				t.Errorf("%s reads spec.%s: ask controllers/internal/lifecycle, which knows how the modes combine", at, s.Sel.Name)
+				t.Errorf("%s reads spec.%s: ask controllers/decide/lifecycle, which knows how the modes combine", at, s.Sel.Name)
 			}
 		})
 	}

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/server/acl"
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/client/acl"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // TestTheDatabasesOfAUserLimitItsSelectorsToo: a selector begins with all databases, so its user could

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/liveness/socket"
+	"github.com/lockstep-db/lockstep/internal/socket"
 )
 
 var errGoodBye = errors.New("the instance has ended the connection")

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/lockstep-db/lockstep/internal/liveness/socket"
+	"github.com/lockstep-db/lockstep/internal/socket"
 )
 
 // Failure names why talking to an instance failed. The values prove different

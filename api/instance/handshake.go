@@ -6,7 +6,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/liveness/socket"
+	"github.com/lockstep-db/lockstep/internal/socket"
 )
 
 // net/http goes on with a dial whose request has timed out, and keeps the connection for the next one. If every retry

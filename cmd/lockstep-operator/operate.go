@@ -27,8 +27,8 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
 	"github.com/lockstep-db/lockstep/internal/configcheck"
-	"github.com/lockstep-db/lockstep/internal/failover"
 )
 
 // again is how long to wait before starting anew.

@@ -15,9 +15,9 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/timestamp"
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/check"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/seed"
+	"github.com/lockstep-db/lockstep/server/disk/check"
+	"github.com/lockstep-db/lockstep/server/disk/seed"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 const usage = `Usage: lockstep-server [/path/to/redis.conf | -] [--directive value ...]

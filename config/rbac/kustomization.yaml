@@ -2,6 +2,6 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - service_account.yaml
-- role.yaml # generated from the markers in controllers/desired
+- role.yaml # generated from the markers in controllers/objects/desired
 - role_binding.yaml
 - user_roles.yaml

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/internal/lineage"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/sized"
+	"github.com/lockstep-db/lockstep/controllers/growth/sized"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // The replication backlog grows with the write rate: on the volume, or in memory if the storage is ephemeral. The backlog shrinks

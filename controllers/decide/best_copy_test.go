@@ -9,8 +9,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide/liveness"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/liveness"
 )
 
 // oneStaleVolumeLeft: demo-3 is back with 600 bytes of the history H, the other volumes are new, and the archive has 800.

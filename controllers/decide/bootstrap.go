@@ -7,7 +7,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // BootstrapOutcome is the result of the search for a primary that has no known

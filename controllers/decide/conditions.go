@@ -12,11 +12,11 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/human"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
-	"github.com/lockstep-db/lockstep/controllers/internal/sized"
-	"github.com/lockstep-db/lockstep/internal/stall"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/decide/stall"
+	"github.com/lockstep-db/lockstep/controllers/growth/sized"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // longestMessage limits a condition's message, in bytes. The API server accepts 32

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/consistency"
+	"github.com/lockstep-db/lockstep/controllers/decide/consistency"
 )
 
 // Package consistency decides which replicas hold wrong data. This file gives that package its input, and

@@ -2,7 +2,7 @@ package decide
 
 import (
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
 )
 
 // The facts about single instances.

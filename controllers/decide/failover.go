@@ -6,8 +6,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // fenceRetry is how long to wait before trying again to fence an instance.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/liveness"
+	"github.com/lockstep-db/lockstep/controllers/decide/liveness"
 )
 
 // Only this file consults the failure detector. All decisions read the verdict in Member.Liveness, and

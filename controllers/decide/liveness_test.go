@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/liveness"
+	"github.com/lockstep-db/lockstep/controllers/decide/liveness"
 )
 
 // silentFor makes an instance one whose socket has shown a silence.

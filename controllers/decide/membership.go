@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // terms returns the terms that the acting primary's lease should have.

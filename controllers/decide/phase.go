@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
 )
 
 // phaseOf sums the conditions up in one word for people. The first case that applies wins.

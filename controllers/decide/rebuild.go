@@ -3,7 +3,7 @@ package decide
 import (
 	"slices"
 
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
 )
 
 // A rebuilt replica loses its pod and its volume, and takes a full resync. A rebuild moves the replica to another

@@ -7,10 +7,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/controllers/internal/human"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // The report on a restore from the archive.

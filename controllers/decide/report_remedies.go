@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/consistency"
+	"github.com/lockstep-db/lockstep/controllers/decide/consistency"
 )
 
 // Remedies returns what a person can do about wrong or foreign data that holds the cluster up. The conditions say the same in words.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // The answers to switchovers and resyncs that a person has asked for.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/internal/lifecycle"
-	"github.com/lockstep-db/lockstep/internal/consistency"
-	"github.com/lockstep-db/lockstep/internal/stall"
+	"github.com/lockstep-db/lockstep/controllers/decide/consistency"
+	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
+	"github.com/lockstep-db/lockstep/controllers/decide/stall"
 )
 
 // verdict says whether waiting can still help with the cluster's problems. Package stall has the rule, and classifies the reasons.

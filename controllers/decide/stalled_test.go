@@ -12,8 +12,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/stall"
+	"github.com/lockstep-db/lockstep/controllers/decide/stall"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 func TestAProblemThatMayPassIsReconcilingUntilItsDeadline(t *testing.T) {

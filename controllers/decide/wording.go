@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lockstep-db/lockstep/controllers/internal/human"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // wording turns the reasons of waits into text. Each message names the instances concerned, and the remedy if a person can

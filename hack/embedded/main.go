@@ -23,8 +23,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	runtimelog "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
 )
 
 type options struct{ dir, programs, namespace, service string }

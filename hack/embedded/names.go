@@ -14,9 +14,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // names stands in for kube-proxy and DNS. Each Service of a cluster gets an address that forwards to its endpoint, and

@@ -14,16 +14,16 @@ type area struct {
 }
 
 // diskCode is in two areas, because every server with an AOF runs it.
-const diskCode = "server/log/aof server/internal/datadir server/internal/diskhealth server/internal/diskio server/internal/diskpace"
+const diskCode = "server/disk/aof server/disk/datadir server/disk/diskhealth server/disk/diskio server/disk/diskpace"
 
 var (
 	server   = &area{"the server", "server cmd/lockstep-server api/instance internal " + diskCode}
 	operator = &area{"the operator", "controllers cmd/lockstep-operator api api/instance internal"}
-	backups  = &area{"backups", "internal/archive cmd/lockstep-archiver controllers/internal/backup server/seed test/archive"}
-	shards   = &area{"shards", "internal/slots internal/shardset controllers/internal/sets " +
-		"server/internal/shard server/internal/transfer server/internal/export"}
-	sizing = &area{"sizing", "internal/sizing internal/podmemory controllers/internal/growth controllers/internal/headroom " +
-		"controllers/internal/inplace controllers/internal/sized controllers/internal/sizingsim"}
+	backups  = &area{"backups", "internal/archive cmd/lockstep-archiver controllers/backup server/disk/seed test/archive"}
+	shards   = &area{"shards", "internal/slots internal/shardset controllers/sets " +
+		"server/shard server/shard/transfer server/shard/export"}
+	sizing = &area{"sizing", "controllers/decide/sizing internal/podmemory controllers/growth controllers/growth/headroom " +
+		"controllers/objects/inplace controllers/growth/sized controllers/growth/sizingsim"}
 	disks     = &area{"disks, beyond the runs for the server", diskCode + " test/disks"}
 	plugin    = &area{"the plugin", "cmd/kubectl-lockstep"}
 	trial     = &area{"the trial", "internal/trial hack/trial test/interop/trial"}
@@ -48,7 +48,7 @@ var (
 	}
 )
 
-// areasOf returns the areas that name the file most closely: controllers/internal/growth is sizing, and not the operator.
+// areasOf returns the areas that name the file most closely: controllers/growth is sizing, and not the operator.
 func areasOf(file string) []*area {
 	var closest []*area
 	longest := 0

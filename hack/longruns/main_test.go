@@ -124,7 +124,7 @@ func TestSinceRepeatsWhatAChangeCallsForAndCarriesOverTheRest(t *testing.T) {
 	newRepository(t)
 	write(t, "dist/broken", "")
 	expect(t, options{}, "sizes tidy seeds flaky", false)
-	write(t, "controllers/internal/growth/a.go", "")
+	write(t, "controllers/growth/a.go", "")
 	expect(t, options{since: "HEAD", list: true}, "", true, "sizes", "Chosen: 1,")
 	commit(t)
 	expect(t, options{check: true}, "", false, "4 not run")

@@ -88,13 +88,13 @@ func TestThePathsOfAreasExist(t *testing.T) {
 func TestWhichRunsAChangeCallsFor(t *testing.T) {
 	t.Chdir("../..")
 	for _, c := range []struct{ file, chosen, spared string }{
-		{"controllers/internal/growth/a.go", "simulate-sizing test-e2e-sizing", "test-argocd test-arm64"},
+		{"controllers/growth/a.go", "simulate-sizing test-e2e-sizing", "test-argocd test-arm64"},
 		{"controllers/decide/a.go", "simulate test-split-brain", "test-arm64 test-stores"},
 		{"api/instance/a.go", "test-arm64 test-back-off", "test-site"},
-		{"server/log/aof/a.go", "compare-disks test-quorum", "test-helm"},
+		{"server/disk/aof/a.go", "compare-disks test-quorum", "test-helm"},
 		{"hack/make/loss.mk", "test-loss", "simulate"},
-		{"server/script/engine_test.go", "fuzz test-race", "test-robustness soak"},
-		{"server/rdb/testdata/fuzz/FuzzDecode/1", "fuzz", "test-platforms"},
+		{"server/data/script/engine_test.go", "fuzz test-race", "test-robustness soak"},
+		{"server/disk/rdb/testdata/fuzz/FuzzDecode/1", "fuzz", "test-platforms"},
 		{"test/e2e/robustness_test.go", "test-robustness", "fuzz"},
 		{"hack/fuzz", "fuzz", "simulate"},
 		{"go.mod", "vulncheck test-site soak", ""},

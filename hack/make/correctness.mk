@@ -14,7 +14,7 @@ CHECKS ?= 1000
 ##@ Long runs that need no root
 .PHONY: test-consistency-checks
 test-consistency-checks: ## CHECKS consistency checks under random commands and faults, and more during moves: none may raise a false alarm (two minutes)
-	go test -count=1 -v -run FalseAlarm ./server/command -args -checks $(CHECKS) -check-seed $(FAULT_SEED)
+	go test -count=1 -v -run FalseAlarm ./server/data/command -args -checks $(CHECKS) -check-seed $(FAULT_SEED)
 	go test -count=1 -v -run ChecksAgree ./test/server/moves -args -checked-moves $$(($(CHECKS) / 50 + 1))
 
 ##@ Benchmarks, which need an idle machine

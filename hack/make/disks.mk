@@ -7,7 +7,7 @@ FILE_SYSTEM ?= ext4
 ON_REAL_DISKS = hack/install-packages mkfs.ext4 mkfs.xfs && $(WITH_APISERVER)
 DISK_TESTS = -tags disks -exec 'unshare --mount'
 # These hold the models of disks to real file systems.
-DISK_CONTRACTS = ./server/log/aof ./server/internal/datadir/live
+DISK_CONTRACTS = ./server/disk/aof ./server/disk/datadir/live
 
 ##@ Long runs that need root
 .PHONY: test-disks

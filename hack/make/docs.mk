@@ -3,7 +3,7 @@
 ##@ Every day
 .PHONY: docs
 docs: ## Regenerate docs/reference, and check all links
-	go test -count=1 -run '^TestTheReferenceIsCurrent$$' ./server/config ./test/docs -args -update
+	go test -count=1 -run '^TestTheReferenceIsCurrent$$' ./server/process/config ./test/docs -args -update
 	go test ./test/docs
 
 ##@ Stages of CI, some of which need root

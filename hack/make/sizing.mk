@@ -15,4 +15,4 @@ test-e2e-sizing: ## Clusters grow under load, on full nodes and for restores; He
 ##@ Long runs that need no root
 .PHONY: simulate-sizing
 simulate-sizing: ## 1,000 histories each of a cluster's and a set's size in a Kubernetes that refuses, and faults planted in the source
-	go test -count=1 -timeout 1h ./controllers/internal/sizingsim -args -seeds 1000 -plant
+	go test -count=1 -timeout 1h ./controllers/growth/sizingsim -args -seeds 1000 -plant

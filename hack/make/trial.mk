@@ -19,5 +19,5 @@ TRIALS ?= 20
 ##@ Long runs that need no root
 .PHONY: test-trial
 test-trial: peers ## TRIALS (20) trials of each peer under random commands, and the memory of a trial at 1 GiB
-	go test -timeout 0 -v -run '^TestTrials' ./server/command -args -trials $(TRIALS) | grep -v '^=== '
+	go test -timeout 0 -v -run '^TestTrials' ./server/data/command -args -trials $(TRIALS) | grep -v '^=== '
 	go test -timeout 0 -v -run '^TestPeakMemory' ./test/interop/trial -args -data-mib 1024 | grep -v '^=== '

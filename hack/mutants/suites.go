@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // suites builds each package's test program when it is first needed.

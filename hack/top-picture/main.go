@@ -22,7 +22,7 @@ import (
 
 	"github.com/redis/go-redis/v9/logging"
 
-	"github.com/lockstep-db/lockstep/internal/rig/terminal"
+	"github.com/lockstep-db/lockstep/test/rig/terminal"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
 )
 
 // Manifest is written last, and makes a base valid.

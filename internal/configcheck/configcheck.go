@@ -6,7 +6,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 // File returns why a server would refuse to start with a configuration file, in one line.

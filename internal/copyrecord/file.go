@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/disk/durable"
 )
 
 // FileName is the record's name in a data directory. Servers before 0.5.0 ignore the file.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/script"
+	"github.com/lockstep-db/lockstep/server/data/script"
 )
 
 // scriptRedisVersion is what the server tells scripts by default. A test compares the two.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
-	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 )
 
 // digest is equal for DUMP payloads of equal values. The payloads themselves differ with the server's encodings,

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/server/dataset"
-	"github.com/lockstep-db/lockstep/server/rdb"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/dataset"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 )
 
 // isFile tells the path of an RDB file from an address.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/streamwrite"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // Exporter prints writes as commands for a new connection, with the SELECTs and transactions that they need.

@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/internal/streamwrite"
 	"github.com/lockstep-db/lockstep/internal/tailname"
-	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 )
 
 // Query selects lost writes.

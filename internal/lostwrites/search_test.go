@@ -12,7 +12,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/internal/streamwrite"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 const noon = 1_800_000_000_000

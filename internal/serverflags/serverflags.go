@@ -18,7 +18,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/server/tlsconf"
+	"github.com/lockstep-db/lockstep/server/net/tlsconf"
 )
 
 // SourcePassword is the environment variable with the password of --source.

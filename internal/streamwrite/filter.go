@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // shownKeys is how many keys of one write a search returns.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // Write is a command of the stream that may change data.

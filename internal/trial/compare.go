@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
 )
 
 // namedDifferences are enough to tell which part of an application is concerned.

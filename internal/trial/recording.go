@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
-	"github.com/lockstep-db/lockstep/server/resp"
-	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // position is a place in a history: so many bytes of the stream with that replication ID.

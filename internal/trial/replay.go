@@ -11,8 +11,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/keycopy"
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/rdb"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 )
 
 // replayAndCompare needs no source any more.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
 )
 
 // test/interop/trial has the tests with real servers.

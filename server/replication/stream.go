@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // Stream counts the bytes that a replica has received and applied.

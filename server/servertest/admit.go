@@ -3,8 +3,8 @@ package servertest
 import (
 	"time"
 
-	commands "github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/internal/admit"
+	"github.com/lockstep-db/lockstep/server/client/admit"
+	commands "github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // Admits reports whether a server with this core, and no other trouble, runs a client's write or read

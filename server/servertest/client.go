@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // ReplyError is an error reply, as it was sent.

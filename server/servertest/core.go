@@ -1,9 +1,9 @@
 package servertest
 
 import (
-	"github.com/lockstep-db/lockstep/server/internal/commit"
-	"github.com/lockstep-db/lockstep/server/internal/commit/model"
-	"github.com/lockstep-db/lockstep/server/internal/diskhealth"
+	"github.com/lockstep-db/lockstep/server/disk/diskhealth"
+	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/replication/commit/model"
 )
 
 // The commit core and its model disk, for test/sim, which Go does not let import them. These names are as

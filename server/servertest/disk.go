@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
 )
 
 // Disk is the machine's file system, as a server's log on disk uses it, with faults by the name of

@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // Deadline bounds every wait in this package. It is long, because tests share

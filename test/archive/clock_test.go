@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/seed"
+	"github.com/lockstep-db/lockstep/server/disk/seed"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

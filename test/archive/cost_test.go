@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/values"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // peakMiB is the most resident memory that the process has had, its program included; 0 once it has exited.

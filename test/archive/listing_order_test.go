@@ -16,8 +16,8 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/cloud"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/rdb"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // listingOrder gives the place of the n-th segment, or of another object, in a store's listings. Equal places go by key.

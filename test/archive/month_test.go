@@ -11,8 +11,8 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/rdb"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

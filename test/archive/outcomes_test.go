@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	contracts "github.com/lockstep-db/lockstep/internal/rig/contract"
+	contracts "github.com/lockstep-db/lockstep/test/rig/contract"
 )
 
 // The simulation's restore passes the same test. The flags are those of a pod that heals its cluster.

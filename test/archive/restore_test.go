@@ -15,9 +15,9 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/rig/checks"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
 	"github.com/lockstep-db/lockstep/server/servertest"
-	"github.com/lockstep-db/lockstep/server/snapshot"
+	"github.com/lockstep-db/lockstep/test/rig/checks"
 )
 
 // pipeline sends commands in one write.

@@ -19,10 +19,10 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 func TestMain(m *testing.M) { servertest.Main(m) }

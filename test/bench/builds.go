@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // A comparison of two builds has to show a few percent, and one process differs from the next of the same build by as

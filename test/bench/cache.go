@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // A cache is always full: each write evicts, and what it evicts decides how often the application misses.

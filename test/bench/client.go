@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // client is a connection that does not care what replies say, unless they are errors.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // A full copy is what a new replica gets while clients go on writing.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // What happens between a primary and its replica while clients write.

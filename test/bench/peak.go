@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // Clients of a real server run on other machines. Here they share the processors with it. So the

@@ -10,10 +10,10 @@ import (
 	"runtime/pprof"
 	"slices"
 
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 	lockstep "github.com/lockstep-db/lockstep/server"
-	directives "github.com/lockstep-db/lockstep/server/config"
+	directives "github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/test/internal/values"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // samplesPerSecond of processor time are up to ten times as many as is usual: most of the time goes by in the kernel, and

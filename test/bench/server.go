@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // server is one server process under measurement, on a port of its own.

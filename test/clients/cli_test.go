@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // cli runs redis-cli to its end and returns what it printed.

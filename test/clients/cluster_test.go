@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 func TestClusterClientsInJavaScript(t *testing.T) {

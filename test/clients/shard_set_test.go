@@ -15,8 +15,8 @@ import (
 
 	"github.com/valkey-io/valkey-go"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 const setPassword = "secret"

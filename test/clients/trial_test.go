@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/trial"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 func TestATrialBesideBullMQ(t *testing.T) {

@@ -83,7 +83,7 @@ func TestExportedNamesAreFound(t *testing.T) {
 	}
 }
 
-// exportedNames returns what the importable packages outside api/ declare, such as "server/config.Config.Port".
+// exportedNames returns what the importable packages outside api/ declare, such as "server/process/config.Config.Port".
 // It does not follow aliases and embedded types into other packages.
 func exportedNames(t *testing.T, tree fs.FS) surface {
 	t.Helper()

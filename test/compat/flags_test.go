@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 var (

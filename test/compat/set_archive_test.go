@@ -13,11 +13,11 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/instancetest"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // shardArchiver is the archiver of one shard of the set big. The test is its operator.

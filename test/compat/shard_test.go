@@ -12,9 +12,9 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
 	"github.com/lockstep-db/lockstep/server/servertest"
-	"github.com/lockstep-db/lockstep/server/snapshot"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig/checks"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/testoperator"
+	"github.com/lockstep-db/lockstep/test/rig/checks"
 )
 
 func TestReleasesFollowAStreamWithTimestamps(t *testing.T) {

@@ -34,12 +34,12 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers"
 	"github.com/lockstep-db/lockstep/internal/configcheck"
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
 	"github.com/lockstep-db/lockstep/test/internal/robustness"
+	"github.com/lockstep-db/lockstep/test/rig"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // patience is long, because the machine may have much else to do.

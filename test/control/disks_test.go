@@ -24,8 +24,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig/realdisk"
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig/realdisk"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // These tests have real file systems on devices that fail, and need root: see make test-disks.

@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // forwardingKubeconfig returns a file for an API server that also forwards ports and serves logs, also of pods that have no node.

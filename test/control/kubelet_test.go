@@ -1,5 +1,5 @@
 // Package control runs the operator against a real API server and real server processes. Only the nodes
-// are simulated, by internal/rig/kubelet, so that faults are signals. It needs neither root nor containers.
+// are simulated, by test/rig/kubelet, so that faults are signals. It needs neither root nor containers.
 package control
 
 import (
@@ -16,9 +16,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/test/rig"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
 )
 
 // node runs the pods of one namespace.

@@ -13,9 +13,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/test/internal/robustness"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
 )
 
 // These scenarios fail when the bound is broken, or a client gets an error that it should not get. Pauses depend on the

@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/test/internal/robustness"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // startOldServer runs a real Redis outside the cluster.

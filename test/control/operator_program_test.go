@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
+	"github.com/lockstep-db/lockstep/test/rig"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
 )
 
 // operatorCommand prepares the operator's program, with its leader's lock in a namespace. Its environment has only KUBECONFIG.

@@ -16,10 +16,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 	"github.com/lockstep-db/lockstep/test/chaos"
 	"github.com/lockstep-db/lockstep/test/internal/listappend"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
 )
 
 var (

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/shardset"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 func backedUpShards(t *testing.T, shards int32) v1alpha1.LockstepShardSetSpec {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 func TestThePluginOperatesASet(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // exposed plays a load balancer in front of the cluster's primary. It returns how a standby in

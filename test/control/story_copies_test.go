@@ -8,12 +8,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
 	"github.com/lockstep-db/lockstep/internal/archive/restore"
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/log/aof"
-	keyspace "github.com/lockstep-db/lockstep/server/store"
+	keyspace "github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
 )
 
 // A copy that cannot be read has no keys. If its server was writing it just then, the next look finds them.

@@ -21,9 +21,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
-	"github.com/lockstep-db/lockstep/internal/rig/terminal"
+	"github.com/lockstep-db/lockstep/test/rig"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
+	"github.com/lockstep-db/lockstep/test/rig/terminal"
 )
 
 // causeWords are the words by which a screen names each cause. The test of the slow disk is in top_disk_test.go.

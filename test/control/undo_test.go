@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // getOneKeyBack follows "Get one key back" in docs/backup-recovery.md.

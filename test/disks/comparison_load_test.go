@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // span is a time since the load began.

@@ -24,11 +24,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/internal/rig/realdisk"
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
+	"github.com/lockstep-db/lockstep/test/rig"
+	"github.com/lockstep-db/lockstep/test/rig/realdisk"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 var powerLosses = flag.Int("power-losses", 3, "how many losses of power each file system gets")

@@ -3,5 +3,5 @@
 // validate every manifest.
 //
 // It also runs the quick start and the samples in the embedded demo (`make test-demo`). The page of directives is
-// generated in server/config, whose table is not exported.
+// generated in server/process/config, whose table is not exported.
 package docs

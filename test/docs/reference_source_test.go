@@ -133,7 +133,7 @@ func metricsPage(t *testing.T, m *markdown) {
 	m.paragraph("[Monitoring](../monitoring.md) shows how to scrape them. In their names, the *window* is the backlog and the *reactor* is the event loop.\n" +
 		"The operator's metrics about a cluster also have the labels `namespace` and `cluster`. " +
 		"Each program also exports `go_goroutines` and `go_gc_heap_live_bytes`, which would show a leak.")
-	for _, program := range [][2]string{{"Server", "server/admin"}, {"Operator", "controllers"}, {"Archiver", "internal/archive"}} {
+	for _, program := range [][2]string{{"Server", "server/report/admin"}, {"Operator", "controllers"}, {"Archiver", "internal/archive"}} {
 		m.paragraph("## " + program[0])
 		m.table("metric", "labels", "description")
 		declared := metrics(t, program[1])

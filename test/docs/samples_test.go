@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 const samplesDir = "config/samples"

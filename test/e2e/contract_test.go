@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lockstep-db/lockstep/internal/rig/contract"
+	"github.com/lockstep-db/lockstep/test/rig/contract"
 )
 
 // The simulations' pods, claims, scheduler and kubelet pass the same tests: see docs/internals/stand-ins.md.

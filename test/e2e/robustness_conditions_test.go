@@ -14,8 +14,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/test/internal/robustness"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // conditions return when they have taken hold.

@@ -12,8 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/rig/realdisk"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/test/rig/realdisk"
 )
 
 const (

@@ -18,9 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/shardset"
 	"github.com/lockstep-db/lockstep/test/internal/shardload"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // envShards is set by make test-e2e-shards.

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig/schedulersays"
+	"github.com/lockstep-db/lockstep/test/rig/schedulersays"
 )
 
 // newPendingCluster is newCluster for one that cannot become ready yet.

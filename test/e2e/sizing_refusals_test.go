@@ -23,8 +23,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/archive/storetest"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/test/chaos"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // asInTheREADME gives a cluster the spec of the README's manifest.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // templates are commands that change data, by group. A word in braces is drawn anew

@@ -15,8 +15,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
+	"github.com/lockstep-db/lockstep/test/rig"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 const (

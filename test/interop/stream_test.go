@@ -12,7 +12,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 const (

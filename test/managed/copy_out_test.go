@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // TestASnapshotIsTakenOutOfACluster as the documentation tells: with redis-cli --rdb,

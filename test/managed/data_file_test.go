@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/disk/durable"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

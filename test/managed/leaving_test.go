@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // How a primary ends in order, as when its pod is deleted or its node is drained.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/values"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // distantPair is a primary, and a replica that reaches it through a relay.

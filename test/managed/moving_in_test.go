@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/server/origin"
+	"github.com/lockstep-db/lockstep/server/replication/origin"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // How a cluster moves in from a live server outside: its primary follows that server until

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // network connects the members of a trio, which it knows by their numbers.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/rig/checks"
+	"github.com/lockstep-db/lockstep/test/rig/checks"
 )
 
 // check runs a consistency check to its end, and returns the state of each follower.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/check"
+	"github.com/lockstep-db/lockstep/server/disk/check"
 )
 
 // TestAnInstanceWhoseLogHasLostWritesDoesNotVote: its last process had noted that nothing was missing, and

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // followSlowly is follow behind a kube-proxy that waits for seconds.

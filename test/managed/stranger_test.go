@@ -173,7 +173,7 @@ func strangerAtAPI(t *testing.T, c *cluster, address string) {
 // served are the paths that a file of package admin registers, by the method if it names one.
 func served(t *testing.T, file string) map[string]string {
 	t.Helper()
-	parsed, err := parser.ParseFile(token.NewFileSet(), "../../server/admin/"+file, nil, 0)
+	parsed, err := parser.ParseFile(token.NewFileSet(), "../../server/report/admin/"+file, nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

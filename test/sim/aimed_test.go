@@ -11,35 +11,35 @@ import (
 // seeds have. Each of these has a test that aims at it instead, in make test, and that has to fail when the fault is planted.
 
 var aimedFaults = []struct{ guarantee, name, what, pkg, test string }{
-	{"G3", "own-grants", "an election does not wait out this operator's grants", "internal/failover", "TestAnElectionWaitsOutTheLeaseThatThisOperatorHasGranted"},
-	{"G3", "late-renewal", "a renewal of the lock counts from its answer", "internal/failover", "TestALeaderGrantsNothingThatItsSuccessorDoesNotCount"},
-	{"G3", "unclear-election", "leases are granted after an election's write had no answer", "internal/failover", "TestNoLeaseIsGrantedWhileAnElectionMayStillBeStored"},
+	{"G3", "own-grants", "an election does not wait out this operator's grants", "controllers/decide/failover", "TestAnElectionWaitsOutTheLeaseThatThisOperatorHasGranted"},
+	{"G3", "late-renewal", "a renewal of the lock counts from its answer", "controllers/decide/failover", "TestALeaderGrantsNothingThatItsSuccessorDoesNotCount"},
+	{"G3", "unclear-election", "leases are granted after an election's write had no answer", "controllers/decide/failover", "TestNoLeaseIsGrantedWhileAnElectionMayStillBeStored"},
 	{
 		"G3", "forgotten-replica", "the last acknowledgement of a deleted replica is not waited out",
-		"internal/failover", "TestAnElectionWaitsOutTheLastAcknowledgementOfAReplicaThatIsGone",
+		"controllers/decide/failover", "TestAnElectionWaitsOutTheLastAcknowledgementOfAReplicaThatIsGone",
 	},
 	{"G4", "last-read", "a later read ends the wait of an earlier one", "test/managed", "TestALaterReadDoesNotEndTheWaitOfAnEarlierOne"},
 	{"G4", "excluded-holder", "an excluded replica's writes are overlooked", "controllers/decide", "TestAnElectionWithAnExcludedReplica"},
-	{"G9", "paused-script", "a script writes during the pause of a switchover", "server/internal/admit", "TestVerdicts"},
-	{"S2", "first-key", "a command reaches the target before the keys that it reads", "server/internal/export", "TestAnEffectArrivesAfterEveryKeyThatItReads"},
-	{"RPO", "sync-claims-more", "a background sync counts for later writes", "server/log/aof", "TestAWriteDuringABackgroundSyncNeedsTheNextSync"},
+	{"G9", "paused-script", "a script writes during the pause of a switchover", "server/client/admit", "TestVerdicts"},
+	{"S2", "first-key", "a command reaches the target before the keys that it reads", "server/shard/export", "TestAnEffectArrivesAfterEveryKeyThatItReads"},
+	{"RPO", "sync-claims-more", "a background sync counts for later writes", "server/disk/aof", "TestAWriteDuringABackgroundSyncNeedsTheNextSync"},
 }
 
 var aimedPlantings = map[string][][2]string{
-	"controllers/decide/weigh.go": faultPlantings["controllers/decide/weigh.go"],
-	"internal/failover/driver.go": faultPlantings["internal/failover/driver.go"],
-	"internal/failover/lock.go":   faultPlantings["internal/failover/lock.go"],
-	"internal/failover/steps.go":  faultPlantings["internal/failover/steps.go"],
+	"controllers/decide/weigh.go":           faultPlantings["controllers/decide/weigh.go"],
+	"controllers/decide/failover/driver.go": faultPlantings["controllers/decide/failover/driver.go"],
+	"controllers/decide/failover/lock.go":   faultPlantings["controllers/decide/failover/lock.go"],
+	"controllers/decide/failover/steps.go":  faultPlantings["controllers/decide/failover/steps.go"],
 	"server/execution.go": {
 		{`c.session.Seen = max(`, `if planted("last-read") { c.session.Seen = 0 }; $`},
 	},
-	"server/internal/admit/decide.go": {
+	"server/client/admit/decide.go": {
 		{`return s.HoldsWrites() && c.mayWrite()`, `$ && (!planted("paused-script") || c.Flags&command.Write != 0)`},
 	},
-	"server/internal/export/effect.go": {
+	"server/shard/export/effect.go": {
 		{`e.cut.Advance(e.db, args[ref.Index])`, `$; if planted("first-key") { break }`},
 	},
-	"server/log/aof/writer.go": {
+	"server/disk/aof/writer.go": {
 		{`w.synced = max(w.synced, r.through)`, `$; if planted("sync-claims-more") { w.synced = w.position.Offset }`},
 	},
 }

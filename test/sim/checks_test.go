@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // A server's part in consistency checks, as api/instance/check.go describes it. Marker and sums travel in the real

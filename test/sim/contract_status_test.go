@@ -13,7 +13,7 @@ import (
 	kubeclient "sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
 )
 
 // clusterStore keeps one cluster: in the simulation, or in a real API server.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/failover"
-	"github.com/lockstep-db/lockstep/internal/rig/contract"
+	"github.com/lockstep-db/lockstep/test/rig/contract"
 )
 
 // The real parts pass the same tests: see docs/internals/stand-ins.md.

@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/internal/consistency"
+	"github.com/lockstep-db/lockstep/controllers/decide/consistency"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

@@ -11,11 +11,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
+	"github.com/lockstep-db/lockstep/server/net/resp"
+	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

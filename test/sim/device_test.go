@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

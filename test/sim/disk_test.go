@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/role"
+	"github.com/lockstep-db/lockstep/server/replication/role"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

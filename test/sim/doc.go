@@ -41,7 +41,7 @@
 //	instances_test.go  its connections to servers; kubernetes_test.go: to apiserver_test.go; lock_test.go: its lock
 //	contract_test.go   holds these stand-ins to their real parts. contract_status_test.go: the same for the stored cluster
 //
-// The size of a cluster changes over hours, and has a simulation of its own: controllers/internal/sizingsim.
+// The size of a cluster changes over hours, and has a simulation of its own: controllers/growth/sizingsim.
 //
 // A set of shards is several such clusters on one timeline, with the real shardset.Decide and move.Machine:
 //

@@ -128,7 +128,7 @@ var plantedFaults = []plantedFault{
 
 // faultPlantings has by file the texts to replace. In a replacement, $ stands for that text.
 var faultPlantings = map[string][][2]string{
-	"internal/failover/steps.go": {
+	"controllers/decide/failover/steps.go": {
 		{`BootID:      c.Status.PrimaryBootID,`, `BootID: map[bool]string{false: c.Status.PrimaryBootID}[planted("any-boot")],`},
 		{`if err := d.storeStep(decide.Committed(d.Cluster, step, d.Obs, d.times().fenced, d.Host.Now())); err != nil {`, `
 			now := d.Host.Now()
@@ -137,7 +137,7 @@ var faultPlantings = map[string][][2]string{
 			if err := d.storeStep(next); err != nil && planted("unstored-commit") { d.Cluster = next; return d.promote(step) } else if err != nil {`},
 		{`if !apierrors.IsConflict(err)`, `$ && !planted("unclear-election")`},
 	},
-	"internal/failover/driver.go": {
+	"controllers/decide/failover/driver.go": {
 		{`self.GrantedFrom = d.Host.Grants().From()`, `if !planted("own-grants") { $ }`},
 		// A voter without a node has also lost its last pod, and each of the two waits would hide the lack of the other.
 		{`if c.peerLeftAt.After(self.GrantedFrom)`, `$ && !planted("forgotten-replica", "no-node-never-voted")`},
@@ -148,41 +148,41 @@ var faultPlantings = map[string][][2]string{
 		{`if unheard &&`, `$ !planted("unheard-fenced") &&`},
 		{`if !d.mayLearnEpoch(name)`, `$ && !planted("outsider-told")`},
 	},
-	"internal/failover/deletion.go": {
+	"controllers/decide/failover/deletion.go": {
 		{`if !d.dueWithViews(others, due)`, `$ && !planted("hasty-claim")`},
 	},
-	"internal/failover/lock.go": {
+	"controllers/decide/failover/lock.go": {
 		{`l.holder, l.renewed, l.patience.stored = record.Holder, sent, record.Duration`,
 			`$; if planted("late-renewal") { l.renewed = sent.Add(l.patience.slowest) }`},
 		{`l.self, l.holder = self, record.Holder`, `$; if planted("whole-seconds") { record.RenewMicros /= 1e6 }`},
 		{`&& l.dialFailed`, `&& (l.dialFailed || planted("leader-by-clock"))`},
 	},
-	"internal/liveness/verdict.go": {
+	"controllers/decide/liveness/verdict.go": {
 		{`case e.failed() &&`, `case (e.failed() || planted("silent-by-clock")) &&`},
 	},
-	"internal/liveness/confirm.go": {
+	"controllers/decide/liveness/confirm.go": {
 		{`failure != instance.FailureLate`, `($ || planted("late-is-evidence"))`},
 	},
-	"internal/failover/contact.go": {
+	"controllers/decide/failover/contact.go": {
 		{`instance.KernelClosed(err)`, `$ || planted("trusted-reset") && instance.Severed(err)`},
 	},
-	"internal/failover/orders.go": {
+	"controllers/decide/failover/orders.go": {
 		{`!d.sendTerms(*want.Terms)`, `$ && !planted("voter-first")`},
 		{`order := orders[i]`, `$; if order.Full && planted("no-full-resync") && d.epoch() > 1 { return }`},
 	},
-	"internal/consistency/results.go": {
+	"controllers/decide/consistency/results.go": {
 		{`m.checks().Differences >= confirmations`, `$ || planted("first-difference")`},
 	},
-	"internal/consistency/repair.go": {
+	"controllers/decide/consistency/repair.go": {
 		{`slices.Contains(check.Majority, check.Primary)`, `($ || planted("primary-is-right"))`},
 		{`st != nil && st.InstanceID != r.InstanceID`, `$ || planted("exclusion-forgotten") && st != nil && st.Check.Last == nil`},
 		{`n := c.Status.PromisedReplicas()`, `if planted("needed-replica") { return 0 }; $`},
 		{`if r := s.nextRepair(); r != nil`, `$ && !planted("no-repair")`},
 	},
-	"internal/consistency/dispute.go": {
+	"controllers/decide/consistency/dispute.go": {
 		{`case !s.answered() || `, `case (!s.answered() && !planted("question-lapses")) || `},
 	},
-	"internal/consistency/records.go": {
+	"controllers/decide/consistency/records.go": {
 		{`!m.copyState().Copied`, `$ || planted("copy-is-witness")`},
 		{`if st == nil || st.Copy == nil`, `$ || planted("records-ignored")`},
 	},
@@ -199,7 +199,7 @@ var faultPlantings = map[string][][2]string{
 		{`s.DiskVerdict() != instance.DiskSlow`, `$ && !planted("hung-elected")`},
 		{`if insisted ||`, `$ planted("hung-elected") ||`},
 	},
-	"server/internal/commit/log_progress.go": {
+	"server/replication/commit/log_progress.go": {
 		{`if sinceProgress == 0`, `$ || planted("long-is-hung")`},
 	},
 	"controllers/decide/first_primary.go": {
@@ -220,7 +220,7 @@ var faultPlantings = map[string][][2]string{
 		{`isSound && !m.Pod.NodeCordoned`, `isSound && (!m.Pod.NodeCordoned || planted("any-other-node"))`},
 		{`if wasChosen ||`, `$ planted("crowd-ignored") ||`},
 	},
-	"internal/failover/planned.go": {
+	"controllers/decide/failover/planned.go": {
 		{`if !d.dataGoesWithPod(d.Cluster.Status.Primary)`, `$ || planted("last-copy-untold")`},
 	},
 	"controllers/decide/weigh.go": {
@@ -275,17 +275,17 @@ var faultPlantings = map[string][][2]string{
 			`planted("new-volume-is-proof") { return EndedReplaced } else if $`},
 		{`&& ballot.stoppedByWord`, `$ && !planted("word-ignored")`},
 	},
-	"server/internal/commit/catch_up.go": {
+	"server/replication/commit/catch_up.go": {
 		{`return u != nil &&`, `$ !planted("writers-unpaced") &&`},
 	},
 	"controllers/decide/quorum.go": {
 		{`&& uk.writesAreSettled():`, `&& (uk.writesAreSettled() || planted("unsettled-bound")):`},
 	},
-	"server/internal/commit/bound.go": {
+	"server/replication/commit/bound.go": {
 		{`if !reliedOn ||`, `$ planted("unfiled-is-safe") ||`},
 		{`overdue := c.beyondBound(c.safe(), now)`, `$ && !planted("never-overdue")`},
 	},
-	"server/internal/commit/write_times.go": {
+	"server/replication/commit/write_times.go": {
 		{`return t < w.old.through`, `$ && !planted("fresh-grace")`},
 	},
 	"controllers/decide/recovery.go": {
@@ -294,37 +294,37 @@ var faultPlantings = map[string][][2]string{
 	"controllers/decide/stop.go": {
 		{`|| m.Claim == ClaimDeleted`, `$ && !planted("deleted-claim-stays")`},
 	},
-	"server/link/quorum.go": {
+	"server/replication/link/quorum.go": {
 		{`func (n *Node) Held() int64 {`, `$ if planted("no-quorum-wait") { return n.Offset() }`},
 	},
-	"server/internal/commit/fencing.go": {
+	"server/replication/commit/fencing.go": {
 		{`case seen == 0`, `$ && !planted("peer-tells-outsider")`},
 	},
-	"server/internal/commit/handover.go": {
+	"server/replication/commit/handover.go": {
 		{`case c.Check(c.End(), Need{Replica: target}) == Safe`, `case planted("hasty-handover"), c.Check(c.End(), Need{Replica: target}) == Safe`},
 	},
 	"server/replication/history.go": {
 		{`return FullPastSecondHistory`, `if !planted("parted-continues") { $ }`},
 	},
-	"server/link/disk.go": {
+	"server/replication/link/disk.go": {
 		{`func (n *Node) ResumeFrom(h replication.History, offset int64, db int, ownFrom int64) {`, `$ if planted("forgotten-history") { h.ID = "" }`},
 	},
-	"server/link/ancestry.go": {
+	"server/replication/link/ancestry.go": {
 		{`u.node.Guard != nil`, `$ && !planted("unguarded-standby")`},
 		{`return !saved`, `$ && !planted("tail-ignored")`},
 	},
-	"internal/slots/move/machine.go": {
+	"server/shard/move/machine.go": {
 		{`case last.Step == slots.Leaving &&`, `$ !(planted("doubted-served") && m.sending == nil) &&`},
 		{`case last.Step == slots.Gave:`, `case last.Step == slots.Arriving && planted("arriving-served"): v.Served = v.Served.Union(last.Slots); $`},
 	},
-	"internal/slots/move/target.go": {
+	"server/shard/move/target.go": {
 		{`func (m *Machine) Answer(msg Message) error {`, `$
 			if planted("heir-receives") && m.receiving == nil && msg.Kind != Begin && m.ledger.Position() == slots.At(msg.Move, slots.Arriving) {
 				m.receiving = &receiving{Plan: msg.Plan, begun: true}
 			}`},
 		{`if msg.Kind == Mark &&`, `$ !planted("heir-receives") &&`},
 	},
-	"internal/slots/move/source.go": {
+	"server/shard/move/source.go": {
 		{`m.gave(slots.Gave, 0)`, `if planted("early-drop") { m.gave(slots.Gone, 0); m.host.Changed(); return }; $`},
 	},
 }

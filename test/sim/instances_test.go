@@ -7,8 +7,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/internal/failover"
-	"github.com/lockstep-db/lockstep/internal/liveness"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/liveness"
 )
 
 // An operator's connections to the servers: a stream of statuses from each, and requests.

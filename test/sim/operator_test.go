@@ -9,7 +9,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
 )
 
 // origin makes moments of the operators' clocks.

@@ -10,8 +10,8 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/desired"
-	"github.com/lockstep-db/lockstep/internal/failover"
+	"github.com/lockstep-db/lockstep/controllers/decide/failover"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/copyrecord"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // The record on a volume, and the data that a full resync sets aside there (G12). The rules are the product's, in

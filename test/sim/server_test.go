@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/config"
-	"github.com/lockstep-db/lockstep/server/link"
-	"github.com/lockstep-db/lockstep/server/role"
+	"github.com/lockstep-db/lockstep/server/process/config"
+	"github.com/lockstep-db/lockstep/server/replication/link"
+	"github.com/lockstep-db/lockstep/server/replication/role"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/slots/move"
+	"github.com/lockstep-db/lockstep/server/shard/move"
 )
 
 var (

@@ -52,23 +52,23 @@ var plantings = map[string][][2]string{
 		{`state := from.transfer(m).State`, `$; if planted("heir-leaves") && m.Phase == Handing { state = instance.TransferCaughtUp }`},
 		{`to.lacking() == ""`, `($ || planted("no-archive-wait") || planted("no-pin-took") && to.archived())`},
 	},
-	"internal/slots/move/machine.go": {
+	"server/shard/move/machine.go": {
 		{`m.sending == nil ||`, `m.sending == nil && !planted("heir-serves") || m.sending != nil &&`},
 		{`m.ledger.Position() < floor`, `$ && (floor == instance.FloorUnassigned || !planted("no-floor"))`},
 		{`m.ledger = m.ledger.With(r)`, `$; if planted("own-clock") { after = 0 }`},
 	},
-	"internal/slots/move/orders.go": {
+	"server/shard/move/orders.go": {
 		{`case m.epoch == 0 ||`, `case planted("old-refusal") && o.Action == instance.OrderReceive && m.epoch < o.ToEpoch:
 			action = actions[instance.OrderRefuse]; r.Step, o.ToEpoch = slots.Refused, 0
 			case planted("heir-leaves") && o.Action == instance.OrderHandOver && m.ledger.Last.Step == slots.Leaving:
 			case planted("unordered") && o.Move < at.Move() && o.Epoch == m.epoch:
 			$`},
 	},
-	"internal/slots/move/source.go": {
+	"server/shard/move/source.go": {
 		{`func (m *Machine) resume() {`, `$ if planted("thaw") { m.sending.sealed = false }`},
 		{`func (m *Machine) arm(o order) *instance.Error {`, `$ if planted("heir-leaves") { m.log(o.record, o.after); return nil }`},
 	},
-	"internal/slots/move/target.go": {
+	"server/shard/move/target.go": {
 		{`func (m *Machine) Answer(msg Message) error {`, `$
 			if planted("heir-takes") && m.receiving == nil && msg.Kind == Take && m.ledger.Position() == slots.At(msg.Move, slots.Arriving) {
 				m.receiving = &receiving{Plan: msg.Plan, begun: true}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/internal/slots/move"
+	"github.com/lockstep-db/lockstep/server/shard/move"
 )
 
 // keyCount is how many keys a set has, spread evenly over the slots. Each is a list to which clients append.

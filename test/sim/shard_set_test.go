@@ -10,7 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/shardset"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/internal/slots/move"
+	"github.com/lockstep-db/lockstep/server/shard/move"
 )
 
 // shardSet is a set of shards. Its own world has no servers: it is the network between the shards and the set's operators.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/internal/liveness"
+	"github.com/lockstep-db/lockstep/controllers/decide/liveness"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/internal/lineage"
-	"github.com/lockstep-db/lockstep/internal/resync"
+	"github.com/lockstep-db/lockstep/server/replication/resync"
 )
 
 // A standby is a world of its own on the same timeline, with its own operators and faults. It begins empty,

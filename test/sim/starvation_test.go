@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/internal/liveness"
+	"github.com/lockstep-db/lockstep/controllers/decide/liveness"
 )
 
 // An operator that is short of CPU is not frozen as a whole. Its kernel receives on time, and the process gets to each

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 // These stories are told without an operator: the test says who leads and who follows.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/server/link"
+	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
 // Data was lost where rare events met in one event-loop iteration, and random faults hardly ever arrange that. So

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
 // timeline is the clock and the transcript. Everything happens in events, one after the other.

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
 )
 
 // StartAPIServer starts a real kube-apiserver and etcd for a test, with the CRDs that lie in

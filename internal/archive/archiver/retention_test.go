@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
-	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 )
 
 type lockedBucket struct{ bucket.Bucket }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
 )
 
 // unit is a command outside a transaction, or a whole transaction.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 const (

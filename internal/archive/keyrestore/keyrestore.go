@@ -27,10 +27,10 @@ import (
 	"github.com/lockstep-db/lockstep/internal/plural"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/dataset"
-	"github.com/lockstep-db/lockstep/server/log/aof"
-	"github.com/lockstep-db/lockstep/server/rdb"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/dataset"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 )
 
 // Job is one restore of keys.

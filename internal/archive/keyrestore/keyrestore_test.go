@@ -10,8 +10,8 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/restore"
 	"github.com/lockstep-db/lockstep/internal/slots"
+	"github.com/lockstep-db/lockstep/server/data/store"
 	"github.com/lockstep-db/lockstep/server/servertest"
-	"github.com/lockstep-db/lockstep/server/store"
 )
 
 func TestMain(m *testing.M) { servertest.Main(m) }

@@ -10,9 +10,9 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
+	"github.com/lockstep-db/lockstep/server/disk/snapshot"
 	"github.com/lockstep-db/lockstep/server/replication"
-	"github.com/lockstep-db/lockstep/server/snapshot"
 )
 
 // sendSetAside sends the chosen keys of the data that an instance has set aside.

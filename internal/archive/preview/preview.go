@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/lockstep-db/lockstep/internal/plural"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/rdb"
-	"github.com/lockstep-db/lockstep/server/resp"
-	"github.com/lockstep-db/lockstep/server/store"
+	"github.com/lockstep-db/lockstep/server/data/store"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 func TestWord(t *testing.T) {

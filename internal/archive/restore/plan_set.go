@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/shardset"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/server/log/aof"
+	"github.com/lockstep-db/lockstep/server/disk/aof"
 )
 
 // usualSpread is how far apart the ends of sound archives can be: by default, an idle one is extended once a minute.

@@ -13,8 +13,8 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/copyrecord"
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/durable"
-	"github.com/lockstep-db/lockstep/server/seed"
+	"github.com/lockstep-db/lockstep/server/disk/durable"
+	"github.com/lockstep-db/lockstep/server/disk/seed"
 )
 
 // Names in a data directory.

@@ -15,7 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/internal/streamwrite"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 // Keys selects keys.

@@ -10,8 +10,8 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/internal/streamwrite"
-	"github.com/lockstep-db/lockstep/server/command"
-	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/data/command"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 )
 
 // searchSet merges the findings of all shards that the set had in the period.

@@ -20,8 +20,8 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/upstream"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 	"github.com/lockstep-db/lockstep/server/replication"
-	"github.com/lockstep-db/lockstep/server/resp"
 )
 
 // SilenceTimeout is how long a source may be silent during a snapshot or the stream: the default repl-timeout.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // residentPerKey uses a server as a cache: a million pipelined GETs, with a SET of 100 to 900 random bytes after each miss.

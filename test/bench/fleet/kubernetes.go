@@ -19,9 +19,9 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
 	"github.com/lockstep-db/lockstep/server/servertest/scratch"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
 )
 
 // onKubernetes calls run while kube-apiserver, etcd and the nodes are up. Their kubeconfig is in b.dir.

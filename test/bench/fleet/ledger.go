@@ -6,7 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/internal/slots/move"
+	"github.com/lockstep-db/lockstep/server/shard/move"
 )
 
 // shardHost runs the server's real move machine in a stand-in, which has no keys to move. The group's mutex guards it.

@@ -1,6 +1,6 @@
 // Command fleet measures what many clusters cost the operator, and what an idle cluster costs its nodes.
 //
-// The operator, kube-apiserver and etcd are the real programs. Nodes are simulated by internal/rig/kubelet, and servers by stand-ins
+// The operator, kube-apiserver and etcd are the real programs. Nodes are simulated by test/rig/kubelet, and servers by stand-ins
 // (standin.go), except those of the one cluster whose own cost is measured (server.go), and all with -real. Everything
 // runs in a network namespace of its own.
 // docs/reference/benchmarks-fleet.md explains the figures.
@@ -19,8 +19,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig/apiserver"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
+	"github.com/lockstep-db/lockstep/test/rig/apiserver"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
 )
 
 type options struct {

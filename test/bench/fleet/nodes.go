@@ -9,7 +9,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/internal/rig/kubelet"
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
 )
 
 // nodeCount keeps a thousand clusters below Kubernetes' usual 110 pods on a node.

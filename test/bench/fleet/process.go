@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // process is an operator, or a real server, of which only the pid is known.

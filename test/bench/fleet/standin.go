@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/internal/slots/move"
-	"github.com/lockstep-db/lockstep/server/admin"
+	"github.com/lockstep-db/lockstep/server/report/admin"
+	"github.com/lockstep-db/lockstep/server/shard/move"
 )
 
 const (

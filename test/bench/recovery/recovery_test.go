@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 var (

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
-	"github.com/lockstep-db/lockstep/internal/rig/respclient"
+	"github.com/lockstep-db/lockstep/test/rig"
+	"github.com/lockstep-db/lockstep/test/rig/respclient"
 )
 
 // patience bounds each step. It is ample for gigabytes on a busy machine.

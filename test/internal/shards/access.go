@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/instancetest"
-	"github.com/lockstep-db/lockstep/controllers/pki"
+	"github.com/lockstep-db/lockstep/controllers/objects/pki"
 	"github.com/lockstep-db/lockstep/test/internal/testoperator"
 )
 

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/rig/proxy"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // Shard is a cluster, and what an operator would have stored of it.

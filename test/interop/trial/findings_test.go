@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/trial"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 const (

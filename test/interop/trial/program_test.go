@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/trial"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // program is a running lockstep-archiver trial.

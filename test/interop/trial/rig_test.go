@@ -14,9 +14,9 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/internal/trial"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // The beginnings of the lines that announce the steps.

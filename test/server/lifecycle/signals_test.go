@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server"
-	"github.com/lockstep-db/lockstep/server/config"
+	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/server/servertest/child"
 )

@@ -7,8 +7,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockstep-db/lockstep/internal/rig/checks"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
+	"github.com/lockstep-db/lockstep/test/rig/checks"
 )
 
 var checkedMoves = flag.Int("checked-moves", 2, "how many moves TestChecksAgreeInEachPhaseOfAMove makes, with up to 12 checks each")

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
-	"github.com/lockstep-db/lockstep/internal/slots/move"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/server/shard/move"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/internal/slots/move"
+	"github.com/lockstep-db/lockstep/server/shard/move"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
 )
 

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/slots/move"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/server/shard/move"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
 )
 

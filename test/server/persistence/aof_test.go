@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/server/internal/rig"
 )

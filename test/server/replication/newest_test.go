@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/server/rdb"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/server/internal/rig"
 )

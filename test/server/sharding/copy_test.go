@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/internal/keycopy"
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 const keysToCopy = 1200 // several batches

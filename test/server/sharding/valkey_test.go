@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // valkeyCluster has the slots and roles of shards.Start.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
 func replying(wire string) *Console {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/internal/keymetrics"
-	"github.com/lockstep-db/lockstep/server/command"
+	"github.com/lockstep-db/lockstep/server/data/command"
 )
 
 // family makes names from a template, in which N stands for a number, and U for a UUID.

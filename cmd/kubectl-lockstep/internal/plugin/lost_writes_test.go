@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/internal/streamclock"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

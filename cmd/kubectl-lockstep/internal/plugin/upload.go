@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/desired"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // checkSnapshot refuses the wrong file before a cluster is created for it. The instance checks the rest.

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/archive/bucket"
-	"github.com/lockstep-db/lockstep/server/durable"
+	"github.com/lockstep-db/lockstep/server/disk/durable"
 )
 
 // directory is a Bucket on a file system. gocloud's fileblob is no substitute: it

@@ -3,8 +3,8 @@ package rig
 import (
 	"testing"
 
-	"github.com/lockstep-db/lockstep/internal/rig"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 // StartPeer runs a server that hack/get-peer has unpacked, and skips the test without it.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockstep-db/lockstep/server/rdb"
-	"github.com/lockstep-db/lockstep/server/resp"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
+	"github.com/lockstep-db/lockstep/server/net/resp"
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 

@@ -1,0 +1,80 @@
+package desired
+
+import (
+	"net"
+	"net/url"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/objects/credentials"
+)
+
+// AppSecret tells applications how to connect to the primary: user, password, host and port,
+// and all of them as one URI. Changing the password in it changes the user's password.
+func AppSecret(c *v1alpha1.LockstepCluster, password string) *corev1.Secret {
+	scheme, host := "redis", WriterHost(c)
+	if c.Spec.TLS != nil {
+		scheme = "rediss"
+	}
+	port := strconv.Itoa(ClientPort)
+	uri := url.URL{Scheme: scheme, User: url.UserPassword(v1alpha1.DefaultUser, password), Host: net.JoinHostPort(host, port)}
+	return &corev1.Secret{
+		ObjectMeta: object(c, AppSecretName(c.Name), ComponentCredentials),
+		Type:       corev1.SecretTypeBasicAuth,
+		Data: map[string][]byte{
+			corev1.BasicAuthUsernameKey: []byte(v1alpha1.DefaultUser),
+			corev1.BasicAuthPasswordKey: []byte(password),
+			"host":                      []byte(host),
+			"port":                      []byte(port),
+			"uri":                       []byte(uri.String()),
+		},
+	}
+}
+
+// Keys of the secret with the credentials.
+const (
+	// KeyPasswords holds a credentials.Book.
+	KeyPasswords = "passwords.json"
+	// KeyReplication holds the password with which instances log in at each other.
+	KeyReplication = "replication-password"
+	// KeyShardPassword holds the one with which the shards of a set do.
+	KeyShardPassword = "shard-password"
+	// KeyAccess repeats status.access, which an operator or a CRD of an older version
+	// would drop.
+	KeyAccess = "access"
+	// KeyAppSecretProvided is there once somebody else has provided the Secret NAME-app. The
+	// operator then waits for it when it is missing.
+	KeyAppSecretProvided = "app-secret-provided"
+)
+
+// CredentialsSecret holds what the operator has to remember of passwords.
+func CredentialsSecret(c *v1alpha1.LockstepCluster, access v1alpha1.AccessMode, replication string, book credentials.Book) *corev1.Secret {
+	return &corev1.Secret{
+		ObjectMeta: object(c, CredentialsSecretName(c.Name), ComponentCredentials),
+		Data:       map[string][]byte{KeyPasswords: book.Text(), KeyReplication: []byte(replication), KeyAccess: []byte(access)},
+	}
+}
+
+// unrestricted are the rules of a user who may run every command that a client can. An instance
+// need not check the commands of such a user.
+var unrestricted = []string{"~*", "&*", "+@all"}
+
+// Users returns the users that instances must know. valid returns the hashes of a user's
+// passwords; a user without any cannot log in.
+func Users(c *v1alpha1.LockstepCluster, access v1alpha1.AccessMode, valid func(user string) []string) []instance.User {
+	// The programs of an open cluster can use the password before it is closed.
+	app := instance.User{Name: v1alpha1.DefaultUser, NoPassword: access == v1alpha1.AccessOpen, Passwords: valid(v1alpha1.DefaultUser), Rules: unrestricted}
+	users := make([]instance.User, 1, len(c.Spec.Users)+1)
+	for _, u := range c.Spec.Users {
+		if u.Name == v1alpha1.DefaultUser {
+			app.Rules = u.Words()
+			continue
+		}
+		users = append(users, instance.User{Name: u.Name, Passwords: valid(u.Name), Rules: u.Words()})
+	}
+	users[0] = app
+	return users
+}
