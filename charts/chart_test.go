@@ -254,10 +254,10 @@ func TestWhatTheImageValuesMean(t *testing.T) {
 		image, instance string
 	}{
 		{"by default it is the chart's appVersion, for both", "",
-			"ghcr.io/lockstep-db/lockstep:0.8.0", "ghcr.io/lockstep-db/lockstep:0.8.0"},
+			"ghcr.io/lockstep-db/lockstep:0.9.0", "ghcr.io/lockstep-db/lockstep:0.9.0"},
 		{"a tag changes both", "image: {repository: localhost/lockstep, tag: dev}", "localhost/lockstep:dev", "localhost/lockstep:dev"},
 		{"a digest is used instead of the tag", "image: {tag: dev, digest: " + `"` + digest + `"}`, "ghcr.io/lockstep-db/lockstep@" + digest, "ghcr.io/lockstep-db/lockstep@" + digest},
-		{"instances can run another image", "instanceImage: other:1", "ghcr.io/lockstep-db/lockstep:0.8.0", "other:1"},
+		{"instances can run another image", "instanceImage: other:1", "ghcr.io/lockstep-db/lockstep:0.9.0", "other:1"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

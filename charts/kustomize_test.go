@@ -35,7 +35,7 @@ func TestTheImageOfAnOverlayIsAlsoThatOfTheInstances(t *testing.T) {
 		t.Skip("needs kubectl: run make test-apiserver, or put it on the PATH")
 	}
 	for images, want := range map[string]string{
-		"[]": "ghcr.io/lockstep-db/lockstep:0.8.0",
+		"[]": "ghcr.io/lockstep-db/lockstep:0.9.0",
 		"[{name: ghcr.io/lockstep-db/lockstep, newName: registry.example/lockstep, newTag: mine}]": "registry.example/lockstep:mine",
 	} {
 		overlay := t.TempDir()

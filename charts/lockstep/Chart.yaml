@@ -2,8 +2,8 @@ apiVersion: v2
 name: lockstep
 description: The Lockstep operator, which runs primary/replica clusters of a Redis-compatible in-memory store
 type: application
-version: 0.8.0
-appVersion: 0.8.0
+version: 0.9.0
+appVersion: 0.9.0
 kubeVersion: ">=1.30.0-0"
 home: https://github.com/lockstep-db/lockstep
 sources:

@@ -5,6 +5,6 @@ resources:
 - operator.yaml
 images:
 - name: ghcr.io/lockstep-db/lockstep
-  newTag: 0.8.0
+  newTag: 0.9.0
 configurations:
 - image_fields.yaml

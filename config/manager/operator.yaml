@@ -21,7 +21,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # Here kustomize finds it: see image_fields.yaml.
-        lockstep.dev/instance-image: ghcr.io/lockstep-db/lockstep:0.8.0
+        lockstep.dev/instance-image: ghcr.io/lockstep-db/lockstep:0.9.0
         prometheus.io/scrape: "true"
         prometheus.io/port: "8080"
         prometheus.io/path: /metrics
@@ -36,7 +36,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: operator
-        image: ghcr.io/lockstep-db/lockstep:0.8.0
+        image: ghcr.io/lockstep-db/lockstep:0.9.0
         imagePullPolicy: IfNotPresent
         command:
         - lockstep-operator
