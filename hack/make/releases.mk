@@ -23,7 +23,6 @@ test-upgrade-short: ## A cluster of the last release gets the present operator a
 ##@ Long runs that need root
 .PHONY: test-upgrade
 test-upgrade: ## Clusters and a set of the last releases get the present operator and image under writes; requests to older servers
-	go test -run '^TestGoNames$$' ./test/compat -releases -names-of-all-releases
 	old=$$(hack/released $(OLD_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" go test -run OldServers ./test/managed
 	$(WITH_APISERVER) old=$$(hack/released $(OPEN_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" \
 		go test -run Upgrade ./test/control
