@@ -15,7 +15,7 @@
 //	status.go       the status; events.go, events_set_aside.go and metrics.go: the other reports
 //	requeue.go      when to reconcile next, if no event comes
 //
-// Each concern with state or rules of its own is a package below internal, which
+// Each concern with state or rules of its own is a package, most of them in the folder objects, which
 // sees a reconcile through objects/scope:
 //
 //	routes        the EndpointSlices that lead clients to the instances
@@ -39,7 +39,7 @@
 //	             listener.go: to one of them; statuses.go: keeps what it has said;
 //	             probe.go: what it does when a status is overdue. Package liveness judges what it hears
 //	connect.go   connects to instances; requests.go: sends them a request;
-//	             internal/streampoll: reads the streams of a large fleet in rounds
+//	             fleet/streampoll: reads the streams of a large fleet in rounds
 //	lease.go     renews the primary's lease when its replicas do not
 //	cache.go     limits what the operator keeps of the API server's objects; quiet_updates.go: and what it reacts to
 //
@@ -51,9 +51,9 @@
 //	shutdown.go           a leader that gets SIGTERM completes the failovers that it is in
 //	installation.go       operators that were installed separately do not share a cluster;
 //	                      shared_lock.go: and say so when they share the leader's lock
-//	internal/schedule     which cluster's work goes next, by one table; intake.go and upgrade.go
+//	fleet/schedule        which cluster's work goes next, by one table; intake.go and upgrade.go
 //	                      tell it which clusters can wait for a new leader, and for an upgrade
-//	internal/timerlag     whether the operator is short of CPU, which makes routine work wait longer
+//	fleet/timerlag        whether the operator is short of CPU, which makes routine work wait longer
 //	closed_namespaces.go  a namespace that is gone does not hold up the others
 //
 // deprecated.go forwards the names of earlier releases.

@@ -2,7 +2,7 @@ package server
 
 import (
 	"github.com/lockstep-db/lockstep/server/net/resp"
-	"github.com/lockstep-db/lockstep/server/process/pace"
+	"github.com/lockstep-db/lockstep/server/process/cpushare"
 )
 
 // The server as package replcheck sees it. Its Host interface describes the methods.
@@ -20,7 +20,7 @@ func (h partsHost) MayHaveOwnData() bool { return h.s.mayHaveOwnData() }
 
 func (h partsHost) UnixMilli() int64 { return h.s.clock.UnixMilli }
 
-func (h partsHost) CPU() pace.CPU { return pace.CPU(h.s.snapshotOwner().CPU) }
+func (h partsHost) CPU() cpushare.CPU { return cpushare.CPU(h.s.snapshotOwner().CPU) }
 
 // streamPinged takes the argument of a PING in a primary's stream or in the AOF.
 func (s *Server) streamPinged(argument []byte) {

@@ -13,7 +13,10 @@ import (
 	"testing"
 )
 
-const module = "github.com/lockstep-db/lockstep"
+const (
+	module = "github.com/lockstep-db/lockstep"
+	server = module + "/server"
+)
 
 // Each rule reads as a sentence: packages below from do not reach never,
 // directly or through anything of this module that they import.
@@ -77,7 +80,7 @@ var rules = []struct {
 	{
 		name:   "the hand-over of slots has neither sockets nor data",
 		from:   "server/shard/move",
-		never:  below(module+"/server", module+"/controllers", "os"),
+		never:  below(server, module+"/controllers", "os"),
 		itself: true,
 		why:    "the simulation must run the same code as the server",
 	},
@@ -90,7 +93,7 @@ var rules = []struct {
 	{
 		name:   "the answers to Sentinel's clients change nothing",
 		from:   "server/client/sentinel",
-		never:  exactly(module+"/server", module+"/server/replication/link", module+"/server/replication/role", module+"/server/data/store"),
+		never:  exactly(server, server+"/replication/link", server+"/replication/role", server+"/data/store"),
 		itself: true,
 		why:    "they report what the operator has decided; a second party that elects would risk split brain",
 	},
@@ -191,82 +194,86 @@ var rules = []struct {
 		why:   "snapshots, roles, settings and users rely on the same promise about a power loss",
 	},
 	{
-		name:  "the log on disk knows neither the data nor the server",
-		from:  "server/disk/aof",
-		never: exactly(module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/replication/link", module+"/server/net/reactor", module+"/server/data/store"),
-		why:   "it keeps a stream of bytes, and a test can lose what was not synced",
+		name: "the log on disk knows neither the data nor the server",
+		from: "server/disk/aof",
+		never: exactly(server, server+"/data/command", server+"/process/config", server+"/replication/link", server+"/net/reactor",
+			server+"/data/store"),
+		why: "it keeps a stream of bytes, and a test can lose what was not synced",
 	},
 	{
-		name:  "what asks a server outside the cluster knows nothing of this one",
-		from:  "server/replication/origin",
-		never: exactly(module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/replication/link", module+"/server/net/reactor", module+"/server/data/store"),
-		why:   "it waits for the network, which the reactor must never do",
+		name: "what asks a server outside the cluster knows nothing of this one",
+		from: "server/replication/origin",
+		never: exactly(server, server+"/data/command", server+"/process/config", server+"/replication/link", server+"/net/reactor",
+			server+"/data/store"),
+		why: "it waits for the network, which the reactor must never do",
 	},
 	{
-		name:  "snapshots know neither clients nor commands",
-		from:  "server/disk/snapshot",
-		never: exactly("net/http", module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/replication/log", module+"/server/data/script"),
-		why:   "who gets a snapshot, and when one is due, is decided by the server; this package needs a keyspace and a reactor",
+		name: "snapshots know neither clients nor commands",
+		from: "server/disk/snapshot",
+		never: exactly("net/http", server, server+"/data/command", server+"/process/config", server+"/replication/log",
+			server+"/data/script"),
+		why: "who gets a snapshot, and when one is due, is decided by the server; this package needs a keyspace and a reactor",
 	},
 	{
 		name:  "new data directories are filled without a server",
 		from:  "server/disk/seed",
-		never: exactly(module+"/server", module+"/server/data/command", module+"/server/replication/link"),
+		never: exactly(server, server+"/data/command", server+"/replication/link"),
 		why:   "it runs before the server, and beside the one whose files it reads",
 	},
 	{
 		name:  "the judge of data directories knows neither a server nor commands",
 		from:  "server/disk/datadir",
-		never: exactly(module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/replication/link"),
+		never: exactly(server, server+"/data/command", server+"/process/config", server+"/replication/link"),
 		why:   "the start, check and --seed must get the same answer from the same files",
 	},
 	{
 		name:  "telemetry knows neither connections nor replication",
 		from:  "server/report/telemetry",
-		never: exactly(module+"/server", module+"/server/replication/link", module+"/server/replication/commit", module+"/server/net/wire"),
+		never: exactly(server, server+"/replication/link", server+"/replication/commit", server+"/net/wire"),
 		why:   "it records what commands cost, and decides nothing",
 	},
 	{
 		name:  "what tunes the process knows neither data nor clients",
 		from:  "server/process",
-		never: exactly(module+"/server", module+"/server/data/command", module+"/server/process/config", module+"/server/net/reactor", module+"/server/data/store"),
+		never: exactly(server, server+"/data/command", server+"/process/config", server+"/net/reactor", server+"/data/store"),
 		why:   "it is told their sizes",
 	},
 	{
 		name:  "scripts see the server through an interface",
 		from:  "server/data/script",
-		never: below(module+"/server/data/command", module+"/server/data/store", module+"/server/replication"),
+		never: below(server+"/data/command", server+"/data/store", server+"/replication"),
 		why:   "the sandbox does not decide what may run",
 	},
 	{
 		name:  "commands see a keyspace, and neither sockets nor files",
 		from:  "server/data/command",
-		never: exactly("net", "net/http", "os", module+"/server", module+"/server/replication/link", module+"/server/replication/log", module+"/server/net/reactor"),
+		never: exactly("net", "net/http", "os", server, server+"/replication/link", server+"/replication/log", server+"/net/reactor"),
 		why:   "the caller knows who asks, what time it is, and what becomes of the effects",
 	},
 	{
 		name:   "users are a value",
 		from:   "server/client/acl",
-		never:  exactly("net", "os", module+"/server/data/store", module+"/server/net/reactor"),
+		never:  exactly("net", "os", server+"/data/store", server+"/net/reactor"),
 		itself: true,
 		why:    "whether a command may run depends on the users and the command, and on nothing else",
 	},
 	{
-		name:  "the instance API sees the server through an interface",
-		from:  "server/report/admin",
-		never: exactly(module+"/server", module+"/server/data/command", module+"/server/replication/link", module+"/server/replication/log", module+"/server/net/reactor", module+"/server/data/store"),
-		why:   "it has to answer while the reactor is busy",
+		name: "the instance API sees the server through an interface",
+		from: "server/report/admin",
+		never: exactly(server, server+"/data/command", server+"/replication/link", server+"/replication/log", server+"/net/reactor",
+			server+"/data/store"),
+		why: "it has to answer while the reactor is busy",
 	},
 	{
 		name:  "settings do not know what they do",
 		from:  "server/process/config",
-		never: exactly(module+"/server", module+"/server/replication/link", module+"/server/net/reactor", module+"/server/data/store"),
+		never: exactly(server, server+"/replication/link", server+"/net/reactor", server+"/data/store"),
 		why:   "package server applies them, in one place",
 	},
 	{
 		name:  "values travel between the keyspace and its formats, and nowhere else",
 		from:  "server/data/dataset",
-		never: exactly("net", "os", module+"/server", module+"/server/data/command", module+"/server/net/reactor"),
+		never: exactly("net", "os", server, server+"/data/command", server+"/net/reactor"),
 		why:   "snapshots, DUMP, RESTORE and digests must agree about every value",
 	},
 	{
@@ -278,7 +285,7 @@ var rules = []struct {
 	{
 		name:  "the snapshot format knows bytes, and no keyspace",
 		from:  "server/disk/rdb",
-		never: exactly("net", "os", module+"/server", module+"/server/data/command", module+"/server/net/reactor", module+"/server/data/store"),
+		never: exactly("net", "os", server, server+"/data/command", server+"/net/reactor", server+"/data/store"),
 		why:   "tools read snapshots without a server, and its data comes from strangers",
 	},
 	{
@@ -315,16 +322,17 @@ var rules = []struct {
 		why:   "same input, same output: that is what lets transcripts and the simulation drive them",
 	},
 	{
-		name:   "replication's links have no goroutines, files or clocks of their own",
-		from:   "server/replication/link",
-		never:  exactly("context", "os", "sync", module+"/server/net/reactor", module+"/server/data/store", module+"/server/data/command", module+"/server/disk/snapshot"),
+		name: "replication's links have no goroutines, files or clocks of their own",
+		from: "server/replication/link",
+		never: exactly("context", "os", "sync", server+"/net/reactor", server+"/data/store", server+"/data/command",
+			server+"/disk/snapshot"),
 		itself: true,
 		why:    "a Host has the data and may wait; that is what lets the simulation drive several servers on one thread",
 	},
 	{
 		name: "the commit core has no goroutines, files, sockets or data",
 		from: "server/replication/commit",
-		never: either(exactly("context", "net", "os", "sync", "syscall"), except(below(module+"/server"),
+		never: either(exactly("context", "net", "os", "sync", "syscall"), except(below(server),
 			"server/disk/aof", "server/process/config", "server/replication", "server/replication/link", "server/replication/role")),
 		itself: true,
 		why:    "the simulation runs the very code that decides whether a write is safe",
@@ -336,23 +344,24 @@ var rules = []struct {
 		why:   "whoever routes a key must get the same answer as the server",
 	},
 	{
-		name:   "admission sees neither connections nor data",
-		from:   "server/client/admit",
-		never:  either(exactly("context", "net", "os", "sync", "syscall"), below(module+"/server/net/reactor", module+"/server/data/store", module+"/server/process/config", module+"/server/net/wire")),
+		name: "admission sees neither connections nor data",
+		from: "server/client/admit",
+		never: either(exactly("context", "net", "os", "sync", "syscall"), below(server+"/net/reactor", server+"/data/store",
+			server+"/process/config", server+"/net/wire")),
 		itself: true,
 		why:    "same input, same verdict: every entry and the simulation ask the one function",
 	},
 	{
 		name:   "the AOF's disk work knows neither clients nor keys",
 		from:   "server/disk/datadir/live",
-		never:  exactly("net", module+"/server/data/command", module+"/server/data/store", module+"/server/replication/role", module+"/server/net/wire"),
+		never:  exactly("net", server+"/data/command", server+"/data/store", server+"/replication/role", server+"/net/wire"),
 		itself: true,
 		why:    "it carries out what the commit core queues, and sees the data through an interface",
 	},
 	{
 		name:   "the wire knows neither commands nor whether a write is safe",
 		from:   "server/net/wire",
-		never:  exactly(module+"/server/data/command", module+"/server/replication/commit", module+"/server/disk/aof"),
+		never:  exactly(server+"/data/command", server+"/replication/commit", server+"/disk/aof"),
 		itself: true,
 		why:    "it sends what was released, and decides nothing",
 	},
@@ -384,19 +393,18 @@ func TestImportRules(t *testing.T) {
 
 // The parts know a client through an interface, and changes of keys reach them through package observers alone.
 func TestTheServersPartsKnowNeitherSocketsNorEachOther(t *testing.T) {
-	const server = module + "/server/"
 	parts := []string{
 		"client/backpressure", "client/blocked", "client/pause", "client/pubsub", "client/revealed", "client/tracking", "client/watch",
 		"data/eviction", "data/expiry", "data/scripts", "net/proxy",
 	}
-	forbidden := exactly("net", "os", "sync", server+"net/wire", server+"client/observers")
+	forbidden := exactly("net", "os", "sync", server+"/net/wire", server+"/client/observers")
 	imports := importsBelow(t, "server/...")
 	for _, part := range parts {
-		if imports[server+part] == nil {
+		if imports[server+"/"+part] == nil {
 			t.Errorf("there is no package %s", part)
 		}
-		for _, path := range imports[server+part] {
-			if slices.Contains(parts, strings.TrimPrefix(path, server)) || forbidden(path) {
+		for _, path := range imports[server+"/"+part] {
+			if slices.Contains(parts, strings.TrimPrefix(path, server+"/")) || forbidden(path) {
 				t.Errorf("%s imports %s", part, path)
 			}
 		}
@@ -408,7 +416,8 @@ func TestTheServersPartsKnowNeitherSocketsNorEachOther(t *testing.T) {
 func TestDecisionsReadNoClock(t *testing.T) {
 	clock := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
 	for _, dir := range []string{
-		"controllers/decide", "controllers/decide/consistency", "controllers/decide/failover", "controllers/decide/liveness", "internal/shardset", "controllers/decide/sizing",
+		"controllers/decide", "controllers/decide/consistency", "controllers/decide/failover", "controllers/decide/liveness",
+		"internal/shardset", "controllers/decide/sizing",
 		"server/client/admit", "server/replication/commit",
 	} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {

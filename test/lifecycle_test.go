@@ -58,8 +58,10 @@ func TestKeepersOnlyReadTheObservation(t *testing.T) {
 
 func TestOnlyTheLifecycleReadsItsFlags(t *testing.T) {
 	flag := regexp.MustCompile(`[sS]pec\.(Paused|Hibernated)$`)
-	for _, dir := range []string{"controllers", "controllers/decide", "controllers/objects/desired", "controllers/backup", "controllers/decide/failover",
-		"controllers/objects/certificates", "controllers/objects/pods", "controllers/objects/routes", "controllers/objects/users", "controllers/objects/volumes"} {
+	for _, dir := range []string{"controllers", "controllers/decide", "controllers/objects/desired", "controllers/backup",
+		"controllers/decide/failover",
+		"controllers/objects/certificates", "controllers/objects/pods", "controllers/objects/routes", "controllers/objects/users",
+		"controllers/objects/volumes"} {
 		inspect(t, dir, func(n ast.Node, at token.Position) {
 			if s, ok := n.(*ast.SelectorExpr); ok && flag.MatchString(types.ExprString(s)) {
 				t.Errorf("%s reads spec.%s: ask controllers/decide/lifecycle, which knows how the modes combine", at, s.Sel.Name)

@@ -1,8 +1,9 @@
-// Package human spells sizes and durations for statuses and events.
+// Package human spells sizes, durations and counts for statuses, events and terminals.
 package human
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"time"
 )
@@ -12,11 +13,32 @@ func Bytes(n int64) string {
 	if n < 1<<10 {
 		return fmt.Sprintf("%d bytes", n)
 	}
+	size, unit := scale(n)
+	return strings.TrimSuffix(fmt.Sprintf("%.1f", size), ".0") + unit
+}
+
+// ShortBytes spells a size for a column, in six characters at most and a sign: "512B", "2.0Ki", "310Mi".
+func ShortBytes(n int64) string {
+	if n < 0 {
+		return "-" + ShortBytes(-max(n, -math.MaxInt64))
+	}
+	if n < 1<<10 {
+		return fmt.Sprintf("%dB", n)
+	}
+	size, unit := scale(n)
+	if size < 9.95 {
+		return fmt.Sprintf("%.1f%s", size, unit)
+	}
+	return fmt.Sprintf("%.0f%s", size, unit)
+}
+
+// scale divides a size of at least 1Ki by its largest unit.
+func scale(n int64) (float64, string) {
 	size, unit := float64(n)/1024, 0
 	for size >= 1023.95 { // which would be rounded to 1024
 		size, unit = size/1024, unit+1
 	}
-	return fmt.Sprintf("%s%ci", strings.TrimSuffix(fmt.Sprintf("%.1f", size), ".0"), "KMGTPE"[unit])
+	return size, "KMGTPE"[unit:unit+1] + "i"
 }
 
 // Duration spells a duration with two units at most: "4m10s", "2h5m", "1461h". It has no days, because programs read

@@ -14,6 +14,15 @@ func TestBytes(t *testing.T) {
 	}
 }
 
+func TestShortBytes(t *testing.T) {
+	for n, want := range map[int64]string{0: "0B", 512: "512B", 2048: "2.0Ki", 10<<10 - 1: "10Ki", -310 << 20: "-310Mi",
+		math.MinInt64: "-8.0Ei"} {
+		if got := ShortBytes(n); got != want {
+			t.Errorf("%d is %s, want %s", n, got, want)
+		}
+	}
+}
+
 func TestDuration(t *testing.T) {
 	for text, want := range map[string]string{"0s": "0s", "4m10.2s": "4m10s", "10m": "10m", "2h5m7s": "2h5m", "1460h55m17s": "1461h"} {
 		if d, err := time.ParseDuration(text); err != nil || Duration(d) != want {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockstep-db/lockstep/internal/redisurl"
 	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
@@ -45,19 +45,17 @@ func newEnd(name, address, password string) (*end, error) {
 }
 
 var errAddress = errors.New("want HOST:PORT, redis://USER:PASSWORD@HOST:PORT, rediss://… or unix://PATH. " +
-	"Percent-encode the password (%2F for /, %23 for #, %3F for ?, %25 for %), or give it in the environment: see -help")
+	"Write a % in the password as %25, or give the password in the environment: see -help")
 
 // parseAddress passes on no error of a library, since these quote their input.
 func parseAddress(address string) (*redis.Options, error) {
 	if address = strings.TrimSpace(address); address != "" && !strings.Contains(address, "://") && !strings.HasPrefix(address, "unix:/") {
 		address = "redis://" + address
 	}
-	u, err := url.Parse(address)
-	// An @ behind the host means that a part of the password was taken for the host.
-	if err != nil || u.Scheme != "unix" && strings.Contains(u.Path+u.RawQuery+u.Fragment, "@") {
+	u, err := redisurl.Parse(address)
+	if err != nil {
 		return nil, errAddress
 	}
-	u.Scheme = strings.Replace(u.Scheme, "valkey", "redis", 1)
 	options, err := redis.ParseURL(u.String())
 	if err != nil {
 		return nil, errAddress

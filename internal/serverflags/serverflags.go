@@ -5,43 +5,41 @@ import (
 	"cmp"
 	"crypto/tls"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"net"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/redisurl"
 	"github.com/lockstep-db/lockstep/server/net/tlsconf"
 )
 
 // SourcePassword is the environment variable with the password of --source.
 const SourcePassword = "LOCKSTEP_SOURCE_PASSWORD"
 
-// urlDelimiters would end a URL's host early if they stood in its password as they are.
-var urlDelimiters = strings.NewReplacer("/", "%2F", "?", "%3F", "#", "%23")
-
-// Parse reads the URL of a server. It never quotes its input, which may hold a password. Such a URL has no @ behind its
-// host, so the last @ ends the password, in which therefore only a % has to be encoded.
+// Parse reads the URL of a server. It never quotes its input, which may hold a password.
 func Parse(flag, text, passwordVariable string) (control.Source, error) {
-	scheme, rest, _ := strings.Cut(text, "://")
-	at := max(0, strings.LastIndexByte(rest, '@'))
-	u, err := url.Parse(scheme + "://" + urlDelimiters.Replace(rest[:at]) + rest[at:])
-	if err != nil || !slices.Contains([]string{"redis", "rediss", "valkey", "valkeys"}, u.Scheme) || u.Hostname() == "" ||
-		!slices.Contains([]string{"", "/", "/0"}, u.Path) || u.RawQuery != "" || u.Fragment != "" {
-		return control.Source{}, errors.New("--" + flag + ": want redis[s]://[USER[:PASSWORD]@]HOST[:PORT], with the password percent-encoded or in $" + passwordVariable)
+	u, err := redisurl.Parse(text)
+	if err != nil || !namesOnlyAServer(u) {
+		return control.Source{}, fmt.Errorf("--%s: want redis[s]://[USER[:PASSWORD]@]HOST[:PORT], "+
+			"with the password percent-encoded or in $%s", flag, passwordVariable)
 	}
 	password, _ := u.User.Password()
 	return control.Source{
-		Address: net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "6379")), TLS: u.Scheme == "rediss" || u.Scheme == "valkeys",
+		Address: net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "6379")), TLS: u.Scheme == "rediss",
 		User: u.User.Username(), Password: cmp.Or(password, os.Getenv(passwordVariable)),
 	}, nil
+}
+
+func namesOnlyAServer(u *url.URL) bool {
+	hasServer := (u.Scheme == "redis" || u.Scheme == "rediss") && u.Hostname() != ""
+	return hasServer && slices.Contains([]string{"", "/", "/0"}, u.Path) && u.RawQuery == "" && u.Fragment == ""
 }
 
 // TLS are the flags for a rediss:// server.

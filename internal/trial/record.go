@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive/uplink"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // record returns nil only if the stream leads from the first snapshot to the second without a gap.
@@ -86,7 +87,7 @@ func (t *trial) goalBehind(ctx context.Context, second position) position {
 func (t *trial) takeSnapshot(ctx context.Context, step string, s *recordedSnapshot, begun func()) error {
 	t.progress.begin(step, func() string {
 		if received := s.size.Load(); received > 0 {
-			return size(received) + " received"
+			return human.ShortBytes(received) + " received"
 		}
 		return "waiting for the source"
 	})
@@ -114,7 +115,7 @@ func (t *trial) follow(ctx context.Context, r *recording) error {
 	t.following.Store(true)
 	defer t.following.Store(false)
 	t.progress.begin(fmt.Sprintf("2/5 Following the writes for %v; Ctrl-C ends this step early", t.For), func() string {
-		return fmt.Sprintf("%v of %v, %s of stream", time.Since(began).Round(time.Second), t.For, size(r.stream.size.Load()))
+		return fmt.Sprintf("%v of %v, %s of stream", time.Since(began).Round(time.Second), t.For, human.ShortBytes(r.stream.size.Load()))
 	})
 	select {
 	case <-ctx.Done():

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/internal/keycopy"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/data/store"
@@ -22,7 +23,7 @@ func (t *trial) replayAndCompare(ctx context.Context, r *recording) error {
 	var loaded time.Time       // zero: the first snapshot is not loaded
 	var names map[string]int64 // calls by the name of the command, as it was sent
 	t.progress.begin("4/5 Loading the first snapshot into Lockstep, and applying the writes", func() string {
-		return fmt.Sprintf("%s of %s of stream", size(applied.Load()), size(followed.To-followed.From))
+		return fmt.Sprintf("%s of %s of stream", human.ShortBytes(applied.Load()), human.ShortBytes(followed.To-followed.From))
 	})
 	err := server.StreamTrial{
 		Snapshot: r.first.file, DB: r.first.preview().Position.DB, Stream: r.between(),

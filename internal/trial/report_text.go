@@ -7,6 +7,8 @@ import (
 	"unicode"
 
 	"github.com/dustin/go-humanize"
+
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 const whereToReport = "attach the report of a run with --anonymous to a bug report, as docs/CONTRIBUTING.md describes"
@@ -73,7 +75,7 @@ func (r Report) followedLines() []string {
 	if f == nil {
 		return nil
 	}
-	lines := []string{fmt.Sprintf("%s, %s of stream", duration(f.Seconds), size(f.To-f.From))}
+	lines := []string{fmt.Sprintf("%s, %s of stream", duration(f.Seconds), human.ShortBytes(f.To-f.From))}
 	if f.Writes > 0 {
 		lines[0] += fmt.Sprintf(", %s of %s", counted(f.Writes, "write"), counted(int64(f.Commands), "command"))
 	}
@@ -193,7 +195,8 @@ func (r Report) memoryLines() []string {
 	if r.Compared == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s in Lockstep, %s at the source", size(r.Memory.LockstepBytes), size(r.Memory.SourceBytes))}
+	return []string{fmt.Sprintf("%s in Lockstep, %s at the source", human.ShortBytes(r.Memory.LockstepBytes),
+		human.ShortBytes(r.Memory.SourceBytes))}
 }
 
 func (r Report) speedLines() []string {
@@ -255,16 +258,7 @@ func (r Report) nextLines() (lines []string) {
 
 func count(n int64) string { return humanize.Comma(n) }
 
-func counted(n int64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return count(n) + " " + noun + "s"
-}
-
-var kubernetesUnits = strings.NewReplacer(" ", "", "iB", "i")
-
-func size(bytes int64) string { return kubernetesUnits.Replace(humanize.IBytes(uint64(max(0, bytes)))) }
+func counted(n int64, noun string) string { return count(n) + " " + human.Plural(n, noun, noun+"s") }
 
 // duration keeps about three digits.
 func duration(seconds float64) string {

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/lockstep-db/lockstep/internal/cgroup"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 const (
@@ -78,5 +79,6 @@ func (s Space) lacks(dataBytes, fileBytes int64) error {
 }
 
 func shortage(of string, needed, free int64, remedy string) error {
-	return &Cause{Problem: fmt.Sprintf("the trial needs %s of %s, and %s are free", size(needed), of, size(free)), Remedy: remedy}
+	return &Cause{Problem: fmt.Sprintf("the trial needs %s of %s, and %s are free", human.ShortBytes(needed), of, human.ShortBytes(free)),
+		Remedy: remedy}
 }

@@ -11,9 +11,12 @@ import (
 // seeds have. Each of these has a test that aims at it instead, in make test, and that has to fail when the fault is planted.
 
 var aimedFaults = []struct{ guarantee, name, what, pkg, test string }{
-	{"G3", "own-grants", "an election does not wait out this operator's grants", "controllers/decide/failover", "TestAnElectionWaitsOutTheLeaseThatThisOperatorHasGranted"},
-	{"G3", "late-renewal", "a renewal of the lock counts from its answer", "controllers/decide/failover", "TestALeaderGrantsNothingThatItsSuccessorDoesNotCount"},
-	{"G3", "unclear-election", "leases are granted after an election's write had no answer", "controllers/decide/failover", "TestNoLeaseIsGrantedWhileAnElectionMayStillBeStored"},
+	{"G3", "own-grants", "an election does not wait out this operator's grants", "controllers/decide/failover",
+		"TestAnElectionWaitsOutTheLeaseThatThisOperatorHasGranted"},
+	{"G3", "late-renewal", "a renewal of the lock counts from its answer", "controllers/decide/failover",
+		"TestALeaderGrantsNothingThatItsSuccessorDoesNotCount"},
+	{"G3", "unclear-election", "leases are granted after an election's write had no answer", "controllers/decide/failover",
+		"TestNoLeaseIsGrantedWhileAnElectionMayStillBeStored"},
 	{
 		"G3", "forgotten-replica", "the last acknowledgement of a deleted replica is not waited out",
 		"controllers/decide/failover", "TestAnElectionWaitsOutTheLastAcknowledgementOfAReplicaThatIsGone",
@@ -21,8 +24,10 @@ var aimedFaults = []struct{ guarantee, name, what, pkg, test string }{
 	{"G4", "last-read", "a later read ends the wait of an earlier one", "test/managed", "TestALaterReadDoesNotEndTheWaitOfAnEarlierOne"},
 	{"G4", "excluded-holder", "an excluded replica's writes are overlooked", "controllers/decide", "TestAnElectionWithAnExcludedReplica"},
 	{"G9", "paused-script", "a script writes during the pause of a switchover", "server/client/admit", "TestVerdicts"},
-	{"S2", "first-key", "a command reaches the target before the keys that it reads", "server/shard/export", "TestAnEffectArrivesAfterEveryKeyThatItReads"},
-	{"RPO", "sync-claims-more", "a background sync counts for later writes", "server/disk/aof", "TestAWriteDuringABackgroundSyncNeedsTheNextSync"},
+	{"S2", "first-key", "a command reaches the target before the keys that it reads", "server/shard/export",
+		"TestAnEffectArrivesAfterEveryKeyThatItReads"},
+	{"RPO", "sync-claims-more", "a background sync counts for later writes", "server/disk/aof",
+		"TestAWriteDuringABackgroundSyncNeedsTheNextSync"},
 }
 
 var aimedPlantings = map[string][][2]string{

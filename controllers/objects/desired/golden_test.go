@@ -79,7 +79,8 @@ func TestTheObjectsOfTheSamplesAreThoseInTestdata(t *testing.T) {
 				t.Fatal(err)
 			}
 			if !bytes.Equal(got, want) {
-				t.Errorf("%s is not what the builders give any more, first at:\n%s\nLook at the difference; when it is meant, run: go test ./controllers/objects/desired -update",
+				t.Errorf("%s is not what the builders give any more, first at:\n%s\n"+
+					"Look at the difference; when it is meant, run: go test ./controllers/objects/desired -update",
 					golden, firstDifference(string(want), string(got)))
 			}
 		})

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lockstep-db/lockstep/internal/plural"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // TimeFormat is how times are printed, in UTC. FlagUntil takes it.
@@ -136,7 +136,7 @@ func (f Findings) Print(w io.Writer) {
 		fmt.Fprintln(w, write)
 	}
 	fmt.Fprintf(w, "%s in archive %s between %s and %s.\n",
-		plural.Of(f.Total, "write matches", "writes match"), f.Archive, stamp(f.Searched.From), stamp(f.Searched.To))
+		human.Count(f.Total, "write matches", "writes match"), f.Archive, stamp(f.Searched.From), stamp(f.Searched.To))
 	if len(f.Writes) > 0 {
 		f.printOptions(w)
 		f.printAdvice(w)

@@ -24,7 +24,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/preview"
 	"github.com/lockstep-db/lockstep/internal/archive/restore"
-	"github.com/lockstep-db/lockstep/internal/plural"
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/data/dataset"
@@ -103,7 +103,7 @@ func (s *sender) report(ctx context.Context, result control.Result, failure erro
 		result.Message += fmt.Sprintf("; only keys of the %d slots that this shard serves", s.taken.Len())
 	}
 	if s.refused > 0 {
-		err = errors.Join(err, fmt.Errorf("the server refused %s, first %w", plural.Of(s.refused, "key", "keys"), s.firstRefusal))
+		err = errors.Join(err, fmt.Errorf("the server refused %s, first %w", human.Count(s.refused, "key", "keys"), s.firstRefusal))
 	}
 	if evicted > 0 && !s.AllowEviction && failure == nil {
 		err = errors.Join(err, errors.New("the server has reached its maxmemory"))
@@ -130,7 +130,7 @@ func (s *sender) elsewhereText() string {
 	}
 	return fmt.Sprintf("%s in slots that %s does not serve: "+
 		"repeat the command for the primaries of the other shards, or give kubectl lockstep the set's name",
-		plural.Of(s.elsewhere, "matching key is", "matching keys are"), s.Into.Address)
+		human.Count(s.elsewhere, "matching key is", "matching keys are"), s.Into.Address)
 }
 
 // sendPart loads the data of one archive, sends its keys, and adds the archive to result.
@@ -193,7 +193,8 @@ func (s *sender) summary(r control.Result) string {
 	if s.DryRun {
 		verb = "dry run: would restore"
 	}
-	text := fmt.Sprintf("%s %s of %s as of %s", verb, plural.Of(c.Created+c.Replaced, "key", "keys"), s.origin, archive.FormatTime(s.asOf))
+	text := fmt.Sprintf("%s %s of %s as of %s", verb, human.Count(c.Created+c.Replaced, "key", "keys"), s.origin,
+		archive.FormatTime(s.asOf))
 	if r.Flush != nil {
 		text += ", just before a " + r.Flush.Command
 	}
@@ -205,16 +206,16 @@ func (s *sender) summary(r control.Result) string {
 		text += introduction + strings.Join(s.examples, ", ")
 	}
 	if c.Replaced > 0 {
-		text += "; " + plural.Of(c.Replaced, "replaces an existing key", "of them replace existing keys")
+		text += "; " + human.Count(c.Replaced, "replaces an existing key", "of them replace existing keys")
 	}
 	if c.Kept > 0 {
-		text += fmt.Sprintf("; %s (see --%s)", plural.Of(c.Kept, "exists and is kept", "exist and are kept"), control.FlagReplace)
+		text += fmt.Sprintf("; %s (see --%s)", human.Count(c.Kept, "exists and is kept", "exist and are kept"), control.FlagReplace)
 	}
 	if c.Expired > 0 {
-		text += fmt.Sprintf("; %s expired since (see --%s)", plural.Of(c.Expired, "has", "have"), control.FlagShiftTTLs)
+		text += fmt.Sprintf("; %s expired since (see --%s)", human.Count(c.Expired, "has", "have"), control.FlagShiftTTLs)
 	}
 	if c.Evicted > 0 {
-		text += fmt.Sprintf("; the server evicted %s meanwhile", plural.Of(c.Evicted, "key", "keys"))
+		text += fmt.Sprintf("; the server evicted %s meanwhile", human.Count(c.Evicted, "key", "keys"))
 	}
 	return text
 }

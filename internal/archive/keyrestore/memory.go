@@ -11,6 +11,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/server/data/store"
 )
 
@@ -50,19 +51,12 @@ func (m memory) shortage(needed int64) error {
 	if m.limit == 0 || needed <= free {
 		return nil
 	}
-	cost := fmt.Sprintf("it would evict about %s of other keys", size(needed-free))
+	cost := fmt.Sprintf("it would evict about %s of other keys", human.Bytes(needed-free))
 	if m.policy == "noeviction" {
 		cost = "it would refuse the rest, and the writes of its clients"
 	}
 	return fmt.Errorf("the keys need about %s, and the server has %s free below its maxmemory of %s: with the policy %s, %s",
-		size(needed), size(free), size(m.limit), m.policy, cost)
-}
-
-func size(bytes int64) string {
-	if bytes < 1<<20 {
-		return fmt.Sprintf("%d bytes", bytes)
-	}
-	return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20))
+		human.Bytes(needed), human.Bytes(free), human.Bytes(m.limit), m.policy, cost)
 }
 
 // withAdvice adds what to do about a shortage.

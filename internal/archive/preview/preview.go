@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/lockstep-db/lockstep/internal/plural"
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/server/data/store"
 )
 
@@ -76,7 +76,7 @@ func Value(e store.Entry, at int64) string {
 		return c.text(live.Len(), "field", "fields")
 	default:
 		s := e.Stream()
-		return fmt.Sprintf("%s, the last ID is %d-%d", plural.Of(s.Length, "entry", "entries"), s.LastID.Ms, s.LastID.Seq)
+		return fmt.Sprintf("%s, the last ID is %d-%d", human.Count(s.Length, "entry", "entries"), s.LastID.Ms, s.LastID.Seq)
 	}
 }
 
@@ -100,5 +100,5 @@ func (c *collection) text(length int, one, other string) string {
 	if length > len(c.elements) {
 		c.elements = append(c.elements, "…")
 	}
-	return fmt.Sprintf("%s {%s}", plural.Of(length, one, other), strings.Join(c.elements, ", "))
+	return fmt.Sprintf("%s {%s}", human.Count(length, one, other), strings.Join(c.elements, ", "))
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
-	"github.com/lockstep-db/lockstep/internal/plural"
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/server/disk/aof"
 	"github.com/lockstep-db/lockstep/server/replication"
 )
@@ -140,5 +140,6 @@ func (p plan) restore(ctx context.Context, dir string) (*aof.Stored, control.Res
 		when += ", just before a " + p.flush.Command
 	}
 	return log, p.result(control.Restored, fmt.Sprintf("restored archive %s as of %s, from the base of %s with %s and %d bytes of log",
-		p.Name, when, archive.FormatTime(p.base.Time), plural.Of(p.manifests[p.base].Keys, "key", "keys"), p.end.Offset-p.base.Offset)), err
+		p.Name, when, archive.FormatTime(p.base.Time), human.Count(p.manifests[p.base].Keys, "key", "keys"),
+		p.end.Offset-p.base.Offset)), err
 }

@@ -289,7 +289,7 @@ func (l *Log) Progress() Progress {
 	p.Waiting = max(p.Writing, since(l.writer.changing.Load()))
 	if wait := max(p.Waiting, p.Syncing); wait >= time.Second { // no verdict rests on a shorter wait
 		waits := l.o.Meter.Observe(wait, 0)
-		p.SinceProgress, p.SinceOwnProgress = waits.SinceProgress, max(waits.SinceOwnProgress, l.writer.pace.syncStall())
+		p.SinceProgress, p.SinceOwnProgress = waits.SinceProgress, max(waits.SinceOwnProgress, l.writer.syncProgress.syncStall())
 	}
 	return p
 }

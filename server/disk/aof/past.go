@@ -243,7 +243,7 @@ func (w *writer) follow(next *segment) {
 		before[n-1].size = w.size
 	}
 	w.segment = *next
-	w.pace.begin(w.size, w.position.Offset)
+	w.syncProgress.begin(w.size, w.position.Offset)
 	w.setPast(append(before, pastSegment{name: next.name, seq: next.seq, from: next.position.Offset}))
 }
 

@@ -34,16 +34,16 @@ type writer struct {
 	syncFailed bool // see Progress
 	lacks      Lack // see Progress
 
-	line     []byte // scratch
-	wrote    int64  // the time of the last frame
-	putting  int64  // bytes of the stream in the frame that is being written, or tried again
-	syncs    chan syncResult
-	syncing  bool
-	began    time.Time // the last sync that was not waited for
-	tick     *time.Ticker
-	delayed  int64
-	grouping grouping
-	pace     pace
+	line         []byte // scratch
+	wrote        int64  // the time of the last frame
+	putting      int64  // bytes of the stream in the frame that is being written, or tried again
+	syncs        chan syncResult
+	syncing      bool
+	began        time.Time // the last sync that was not waited for
+	tick         *time.Ticker
+	delayed      int64
+	grouping     grouping
+	syncProgress syncProgress
 
 	asked, syncAsked atomic.Int64 // when the disk was asked for something, as stamps; 0: it has answered
 	changing         atomic.Int64 // since when the files are being changed, in the same way; 0: they are not
@@ -172,7 +172,7 @@ func (w *writer) write(commands *batch) {
 		return
 	}
 	w.position.Offset += f.length
-	w.pace.wrote(w.size, w.position.Offset)
+	w.syncProgress.wrote(w.size, w.position.Offset)
 	if !replication.IsHeartbeat(commands.front()) { // an idle server leaves its disk alone
 		w.due = w.position.Offset
 		w.preallocate()
@@ -239,7 +239,7 @@ func (w *writer) giveUp(why error) {
 		w.file = nil
 	}
 	w.complete, w.divided, w.err = false, 0, why
-	w.pace.begin(0, 0)
+	w.syncProgress.begin(0, 0)
 	w.setPast(nil)
 }
 
@@ -253,7 +253,7 @@ func (w *writer) keepSynced() {
 	if w.file == nil || w.synced >= w.due {
 		return
 	}
-	if w.position.Offset-w.synced < largestPlainSync && w.log.hasCommandsDue() && w.pace.backlog().Latency >= longLatency {
+	if w.position.Offset-w.synced < largestPlainSync && w.log.hasCommandsDue() && w.syncProgress.backlog().Latency >= longLatency {
 		return // one sync for them all
 	}
 	switch policy := Policy(w.log.policy.Load()); {
@@ -273,7 +273,7 @@ func (w *writer) syncNow() bool {
 		return false
 	}
 	w.asked.Store(stamp())
-	_, err := w.pace.sync(w.file, w.log.o.Meter)
+	_, err := w.syncProgress.sync(w.file, w.log.o.Meter)
 	w.asked.Store(0)
 	if err != nil {
 		w.failSync(err)
@@ -298,7 +298,7 @@ func (w *writer) syncBeside() {
 	w.syncAsked.Store(stamp())
 	file := w.file
 	go func() {
-		through, err := w.pace.sync(file, w.log.o.Meter)
+		through, err := w.syncProgress.sync(file, w.log.o.Meter)
 		w.syncAsked.Store(0)
 		w.syncs <- syncResult{through, err}
 	}()

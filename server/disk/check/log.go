@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/disk/aof"
@@ -93,7 +94,7 @@ func (c *checker) base(found *aof.Stored) (length int64, good bool, err error) {
 	case err != nil:
 		return 0, false, err
 	case damage == nil:
-		c.tell(path, "good: a snapshot of %s%s", counted(contents.Keys, "key"), placed(contents.Position))
+		c.tell(path, "good: a snapshot of %s%s", human.Count(contents.Keys, "key", "keys"), placed(contents.Position))
 		return contents.Bytes, true, nil
 	case !contents.Salvageable():
 		c.ruined(path, damage)
@@ -163,7 +164,8 @@ func (c *checker) stream(name string, found *aof.Stored, from int64) error {
 	case end.History.ID == "":
 		c.tell(name, "good: commands of another server, without offsets")
 	default:
-		c.tell(name, "good: %s, from offset %d to %d of history %s%s", counted(commands, "command"), max(first, 0), end.Offset, end.History.ID, written(end))
+		c.tell(name, "good: %s, from offset %d to %d of history %s%s", human.Count(commands, "command", "commands"), max(first, 0),
+			end.Offset, end.History.ID, written(end))
 	}
 	return nil
 }

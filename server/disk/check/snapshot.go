@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/disk/aof"
 	"github.com/lockstep-db/lockstep/server/disk/datadir"
@@ -35,7 +36,7 @@ func (c *checker) snapshotFormat(path string) error {
 		return err
 	}
 	if damage == nil {
-		c.tell(path, "good: a snapshot of %s%s", counted(contents.Keys, "key"), placed(contents.Position))
+		c.tell(path, "good: a snapshot of %s%s", human.Count(contents.Keys, "key", "keys"), placed(contents.Position))
 		warning, refusal := datadir.BehindSnapshot(path, contents.Bytes, datadir.LogName)
 		c.heed(path, warning, refusal)
 		return nil
@@ -90,7 +91,8 @@ func sift(contents *snapshot.Contents, path string) (keys string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("examine %s: %w", path, err)
 	}
-	if keys = counted(contents.Keys, "key"); refused > 0 {
+	keys = human.Count(contents.Keys, "key", "keys")
+	if refused > 0 {
 		keys += fmt.Sprintf(" (without %d that a server would not load)", refused)
 	}
 	return keys, nil
@@ -111,11 +113,4 @@ func placed(p snapshot.Position) string {
 		return ""
 	}
 	return fmt.Sprintf(" at offset %d of history %s", p.Offset, p.ID)
-}
-
-func counted(n int64, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/process/config"
 )
@@ -26,8 +27,8 @@ func (c *checker) try(path string, load func() (server.Trial, error)) {
 	case err != nil:
 		c.heed(path, "", err)
 	case trial.Databases > config.Default().Databases:
-		c.tell(path, "a start loads %s, if the directive databases is at least %d", counted(trial.Keys, "key"), trial.Databases)
+		c.tell(path, "a start loads %s, if the directive databases is at least %d", human.Count(trial.Keys, "key", "keys"), trial.Databases)
 	default:
-		c.tell(path, "a start loads %s", counted(trial.Keys, "key"))
+		c.tell(path, "a start loads %s", human.Count(trial.Keys, "key", "keys"))
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/disk/diskio"
 	"github.com/lockstep-db/lockstep/server/disk/rdb"
 	"github.com/lockstep-db/lockstep/server/net/reactor"
-	"github.com/lockstep-db/lockstep/server/process/pace"
+	"github.com/lockstep-db/lockstep/server/process/cpushare"
 )
 
 // ErrCancelled is the outcome of a snapshot that the server has given up.
@@ -77,7 +77,7 @@ type Snapshot struct {
 	aside   *pile // entries that are emitted meanwhile; nil: there are none
 	piled   int64 // bytes in buffers of piles
 
-	pace   pace.Pace
+	budget cpushare.Budget
 	began  time.Duration
 	keys   int64
 	total  int64 // keys at the cut
@@ -98,7 +98,7 @@ func (o *Owner) Begin(opts Options, sink Sink, done func(error)) (*Snapshot, err
 		sn.enc.Later = true
 		sn.startCompression()
 	}
-	sn.pace.Begin(pace.CPU(o.CPU), o.Clock.Elapsed())
+	sn.budget.Begin(cpushare.CPU(o.CPU), o.Clock.Elapsed())
 	sn.timer = o.Reactor.After(0, sn.walk)
 	return sn, nil
 }
@@ -304,12 +304,12 @@ func (sn *Snapshot) walk() {
 		return
 	}
 	begin := sn.owner.Clock.Elapsed()
-	if pause := sn.pace.Pause(begin); pause > 0 {
+	if pause := sn.budget.Pause(begin); pause > 0 {
 		sn.timer = sn.owner.Reactor.After(pause, sn.walk)
 		return
 	}
-	sn.pace.SliceBegins(begin)
-	slice, _ := sn.owner.Reactor.Share(sn.pace.Slice()) // the pace knows better when to rest
+	sn.budget.SliceBegins(begin)
+	slice, _ := sn.owner.Reactor.Share(sn.budget.Slice()) // the pace knows better when to rest
 	if sn.compression != nil {
 		sn.compression.expect(slice)
 	}
@@ -322,7 +322,7 @@ func (sn *Snapshot) walk() {
 			return
 		}
 		if now := sn.owner.Clock.Elapsed(); now >= end {
-			rest := sn.pace.Rest(now)
+			rest := sn.budget.Rest(now)
 			if slice >= longSlice { // clients keep the thread awake anyway, and a rest would cost a whole turn
 				rest = 0
 			}

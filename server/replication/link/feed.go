@@ -86,7 +86,7 @@ type Feed struct {
 	movedAt time.Duration
 	sent    int64               // bytes, before compression
 	frames  *compression.Writer // nil: the link is plain
-	pace    pace
+	speed   linkSpeed
 	catchUp *catchUp // nil: it has what it had missed, or is to fetch that at any speed
 
 	congestion compression.Congestion

@@ -107,7 +107,7 @@ func (c *catchUp) measure(acked int64, now time.Duration) (speed int64) {
 	}
 	if c.spanStart != 0 && now-c.advancedAt < longestAckGap {
 		took := now - c.spanStart
-		if took < paceSpan {
+		if took < speedSpan {
 			return 0
 		}
 		speed = perSecond(acked-c.ackedAtStart, took)

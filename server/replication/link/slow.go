@@ -18,8 +18,8 @@ import (
 // next waits until the writes are slower than the link was, or until it is time to measure the link again.
 
 const (
-	// paceSpan is for how long a link is measured. Socket buffers make a single second look like anything.
-	paceSpan = 3 * time.Second
+	// speedSpan is for how long a link is measured. Socket buffers make a single second look like anything.
+	speedSpan = 3 * time.Second
 	// The time until a slow link is measured again doubles from firstDeferral to longestDeferral.
 	firstDeferral   = time.Minute
 	longestDeferral = time.Hour
@@ -27,8 +27,8 @@ const (
 	deferredRetry = 5 * time.Second
 )
 
-// pace measures a link while its socket is full again and again.
-type pace struct {
+// linkSpeed measures a link while its socket is full again and again.
+type linkSpeed struct {
 	start        time.Duration
 	sent, offset int64              // the feed's count and the stream's end at the start
 	slow         *instance.SlowLink // the last result; nil: the link keeps up
@@ -67,10 +67,10 @@ func (n *Node) measureLinks(now time.Duration) {
 }
 
 func (f *Feed) measure(now time.Duration) {
-	p, next := &f.pace, pace{start: now, sent: f.sent, offset: f.node.Offset()}
-	full, moves := f.congestion.FullWithin(now, paceSpan/2), now-f.movedAt < paceSpan/2 // one that takes nothing is frozen or loading
+	p, next := &f.speed, linkSpeed{start: now, sent: f.sent, offset: f.node.Offset()}
+	full, moves := f.congestion.FullWithin(now, speedSpan/2), now-f.movedAt < speedSpan/2 // one that takes nothing is frozen or loading
 	if took := now - p.start; p.start != 0 && full && moves {
-		if took < paceSpan {
+		if took < speedSpan {
 			return
 		}
 		next.slow = f.shortfall(took)
@@ -80,7 +80,7 @@ func (f *Feed) measure(now time.Duration) {
 
 // shortfall has the rates of the present span, which has lasted for took; nil: the link keeps up.
 func (f *Feed) shortfall(took time.Duration) *instance.SlowLink {
-	l, slow := instance.MeasureLink(f.sent-f.pace.sent, f.node.Offset()-f.pace.offset, took)
+	l, slow := instance.MeasureLink(f.sent-f.speed.sent, f.node.Offset()-f.speed.offset, took)
 	if !slow {
 		return nil
 	}
@@ -91,7 +91,7 @@ func (f *Feed) shortfall(took time.Duration) *instance.SlowLink {
 // measureEarly is for a replica that is dropped within its first span. The slower a link is beside the writes, the
 // sooner that happens, and it would never count as slow.
 func (f *Feed) measureEarly() {
-	p, now := &f.pace, f.node.Clock.Now()
+	p, now := &f.speed, f.node.Clock.Now()
 	if took := now - p.start; p.slow == nil && p.start != 0 && took > time.Second && now-f.movedAt < took/4 {
 		p.slow = f.shortfall(took)
 	}
@@ -99,7 +99,7 @@ func (f *Feed) measureEarly() {
 
 // rememberSlowLink is called when a replica's connection has ended.
 func (f *Feed) rememberSlowLink() {
-	if f.pace.slow == nil || !f.resynced || f.rdbOnly {
+	if f.speed.slow == nil || !f.resynced || f.rdbOnly {
 		return
 	}
 	s, now, length := &f.node.slow, f.node.Clock.Now(), firstDeferral
@@ -109,8 +109,8 @@ func (f *Feed) rememberSlowLink() {
 	if last := s.deferred[f.identity()]; last != nil {
 		length = min(2*last.length, longestDeferral)
 	}
-	s.deferred[f.identity()] = &deferral{SlowLink: *f.pace.slow, until: now + length, length: length, askedAt: now}
-	f.node.Logger.Warningf("Replica %s %v. Its next full resync waits for fewer writes, or for %v", f, f.pace.slow, length)
+	s.deferred[f.identity()] = &deferral{SlowLink: *f.speed.slow, until: now + length, length: length, askedAt: now}
+	f.node.Logger.Warningf("Replica %s %v. Its next full resync waits for fewer writes, or for %v", f, f.speed.slow, length)
 }
 
 // resyncDeferred returns the refusal of a full resync that would be in vain; "" if it may begin.
@@ -148,8 +148,8 @@ func (s *slowLinks) defers(d *deferral, now time.Duration) bool {
 // slowReplicas returns those that fall behind, and those that wait for a full resync because of that.
 func (n *Node) slowReplicas(now time.Duration) (all []instance.SlowLink) {
 	for _, f := range n.feeds {
-		if f.pace.slow != nil && !f.archiver {
-			all = append(all, *f.pace.slow)
+		if f.speed.slow != nil && !f.archiver {
+			all = append(all, *f.speed.slow)
 		}
 	}
 	for _, d := range n.slow.deferred {

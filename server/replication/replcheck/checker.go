@@ -6,7 +6,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/client/admit"
 	"github.com/lockstep-db/lockstep/server/data/store"
-	"github.com/lockstep-db/lockstep/server/process/pace"
+	"github.com/lockstep-db/lockstep/server/process/cpushare"
 	"github.com/lockstep-db/lockstep/server/replication/contenthash"
 	"github.com/lockstep-db/lockstep/server/replication/link"
 )
@@ -30,7 +30,7 @@ type Host interface {
 	After(d time.Duration, f func()) link.Timer
 	// Share returns how long work that can wait may take now, and how long it must rest afterwards.
 	Share(usual time.Duration) (slice, rest time.Duration)
-	CPU() pace.CPU
+	CPU() cpushare.CPU
 	// MayBuffer is how many bytes of old values a walk may keep.
 	MayBuffer() int64
 }

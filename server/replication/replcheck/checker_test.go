@@ -9,7 +9,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/client/admit"
 	"github.com/lockstep-db/lockstep/server/client/parttest"
 	"github.com/lockstep-db/lockstep/server/data/store"
-	"github.com/lockstep-db/lockstep/server/process/pace"
+	"github.com/lockstep-db/lockstep/server/process/cpushare"
 )
 
 // node is a server whose stream the test carries by hand.
@@ -37,7 +37,7 @@ func (h host) MayBuffer() int64          { return h.node.buffer }
 func (host) Libraries() [][]byte         { return nil }
 func (h host) Changed()                  { h.node.changes++ }
 func (host) UnixMilli() int64            { return 1 }
-func (host) CPU() pace.CPU               { return pace.CPU{} }
+func (host) CPU() cpushare.CPU           { return cpushare.CPU{} }
 
 func newNode(t *testing.T, state admit.State) *node {
 	n := &node{Host: parttest.New(t, 1), t: t, history: "first", buffer: 1 << 20}

@@ -2,7 +2,7 @@ package replcheck
 
 import (
 	"github.com/lockstep-db/lockstep/server/data/store"
-	"github.com/lockstep-db/lockstep/server/process/pace"
+	"github.com/lockstep-db/lockstep/server/process/cpushare"
 	"github.com/lockstep-db/lockstep/server/replication/contenthash"
 	"github.com/lockstep-db/lockstep/server/replication/link"
 )
@@ -20,7 +20,7 @@ type walk struct {
 	host     Host
 	keyspace *store.Keyspace
 	hasher   *contenthash.Hasher
-	pace     pace.Pace
+	budget   cpushare.Budget
 	limit    int64 // bytes of old values that may be kept for the walk
 	timer    link.Timer
 	done     bool // the sums are complete
@@ -37,7 +37,7 @@ func beginWalk(host Host, keyspace *store.Keyspace, o contenthash.Options, finis
 		return nil, err
 	}
 	w := &walk{host: host, keyspace: keyspace, hasher: hasher, limit: host.MayBuffer(), finished: finished, failed: failed}
-	w.pace.Begin(host.CPU(), host.Elapsed())
+	w.budget.Begin(host.CPU(), host.Elapsed())
 	w.timer = host.After(0, w.takeSlice)
 	return w, nil
 }
@@ -49,15 +49,15 @@ func (w *walk) takeSlice() {
 		return
 	}
 	begin := w.host.Elapsed()
-	if pause := w.pace.Pause(begin); pause > 0 {
+	if pause := w.budget.Pause(begin); pause > 0 {
 		w.timer = w.host.After(pause, w.takeSlice)
 		return
 	}
-	w.pace.SliceBegins(begin)
-	slice, _ := w.host.Share(w.pace.Slice())
+	w.budget.SliceBegins(begin)
+	slice, _ := w.host.Share(w.budget.Slice())
 	for !w.hasher.Step(stepKeys) {
 		if now := w.host.Elapsed(); now >= begin+slice/slicePart {
-			w.timer = w.host.After(w.pace.Rest(now), w.takeSlice)
+			w.timer = w.host.After(w.budget.Rest(now), w.takeSlice)
 			return
 		}
 	}

@@ -74,7 +74,7 @@ type Tracker struct {
 	failure error         // of the last question
 	ahead   []sample      // positions that have not been reached, oldest first
 	reached *sample       // the newest that has
-	pace    pace
+	speed   linkSpeed
 }
 
 // Note records the reply to a question that was sent at asked, or its failure.
@@ -141,8 +141,8 @@ func (t *Tracker) State(own Own, now time.Duration) (st instance.StandbyState) {
 		st.LagBytes = new(max(0, t.last.Offset-own.Offset))
 	}
 	if t.last != nil && t.failure == nil {
-		t.pace.measure(sample{t.last.Stream.ID, t.last.Offset, t.askedAt}, own)
-		st.TooSlow = t.pace.slow
+		t.speed.measure(sample{t.last.Stream.ID, t.last.Offset, t.askedAt}, own)
+		st.TooSlow = t.speed.slow
 	}
 	st.SourceDemoted = t.last != nil && t.failure == nil && t.last.Demoted
 	return st

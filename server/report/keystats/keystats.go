@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/keymetrics"
 	"github.com/lockstep-db/lockstep/server/data/store"
 	"github.com/lockstep-db/lockstep/server/process/config"
-	"github.com/lockstep-db/lockstep/server/process/pace"
+	"github.com/lockstep-db/lockstep/server/process/cpushare"
 	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
@@ -32,7 +32,7 @@ type Host interface {
 	After(d time.Duration, f func()) link.Timer
 	// Share returns how long work that can wait may take now, and how long it must rest afterwards.
 	Share(usual time.Duration) (slice, rest time.Duration)
-	CPU() pace.CPU
+	CPU() cpushare.CPU
 	Warningf(format string, args ...any)
 }
 

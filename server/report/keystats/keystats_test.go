@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/client/parttest"
 	"github.com/lockstep-db/lockstep/server/data/command"
 	"github.com/lockstep-db/lockstep/server/data/store"
-	"github.com/lockstep-db/lockstep/server/process/pace"
+	"github.com/lockstep-db/lockstep/server/process/cpushare"
 	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
@@ -41,7 +41,7 @@ func newServer(t *testing.T) *server {
 func (s *server) Loading() bool           { return s.loading }
 func (s *server) Leads() bool             { return !s.follows }
 func (s *server) HasClusterReplica() bool { return s.hasReplica }
-func (s *server) CPU() pace.CPU           { return pace.CPU{} }
+func (s *server) CPU() cpushare.CPU       { return cpushare.CPU{} }
 func (s *server) Elapsed() time.Duration  { return s.Host.Elapsed() + s.worked }
 
 func (s *server) UnixMilli() int64 { // each step asks once

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/data/store"
-	"github.com/lockstep-db/lockstep/server/process/pace"
+	"github.com/lockstep-db/lockstep/server/process/cpushare"
 	"github.com/lockstep-db/lockstep/server/replication/link"
 )
 
@@ -43,7 +43,7 @@ type walk struct {
 	pending  int    // how many of them are not complete
 	database int
 	cursor   uint64
-	pace     pace.Pace
+	budget   cpushare.Budget
 	timer    link.Timer
 }
 
@@ -59,7 +59,7 @@ func (s *Stats) beginWalk(q question, background bool, ended func(error)) *walk 
 		census: newCensus(q), scans: make([]scan, s.keyspace.Databases()), pending: s.keyspace.Databases(),
 	}
 	if !background {
-		w.pace.Begin(s.host.CPU(), s.host.Elapsed())
+		w.budget.Begin(s.host.CPU(), s.host.Elapsed())
 	}
 	w.timer = s.host.After(0, w.takeSlice)
 	return w
@@ -99,12 +99,12 @@ func (w *walk) takeSlice() {
 	begin := w.host.Elapsed()
 	slice := backgroundSlice
 	if !w.background {
-		if pause := w.pace.Pause(begin); pause > 0 {
+		if pause := w.budget.Pause(begin); pause > 0 {
 			w.timer = w.host.After(pause, w.takeSlice)
 			return
 		}
-		w.pace.SliceBegins(begin)
-		share, _ := w.host.Share(w.pace.Slice())
+		w.budget.SliceBegins(begin)
+		share, _ := w.host.Share(w.budget.Slice())
 		slice = share / requestedPart
 	}
 	for !w.step() {
@@ -122,7 +122,7 @@ func (w *walk) rest(begin, now time.Duration) time.Duration {
 		// A slice that took much longer than it should has waited for a processor, which costs no CPU time.
 		return backgroundRests * min(now-begin, 5*backgroundSlice)
 	}
-	return w.pace.Rest(now)
+	return w.budget.Rest(now)
 }
 
 // step does stepCost of work, and reports whether the walk is complete.

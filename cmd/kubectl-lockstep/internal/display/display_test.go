@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 func FuzzANameStaysTextAndKeepsItsBytes(f *testing.F) {
@@ -30,7 +32,7 @@ func FuzzANameStaysTextAndKeepsItsBytes(f *testing.F) {
 }
 
 func TestWideCharactersKeepColumnsAligned(t *testing.T) {
-	got := Table([][]string{{"KEY", "BYTES", "TTL"}, {"购物车", Bytes(2048), "none"}, {"a", Bytes(-310 << 20), ""}}, 1)
+	got := Table([][]string{{"KEY", "BYTES", "TTL"}, {"购物车", human.ShortBytes(2048), "none"}, {"a", human.ShortBytes(-310 << 20), ""}}, 1)
 	want := []string{"KEY      BYTES  TTL", "购物车   2.0Ki  none", "a       -310Mi"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

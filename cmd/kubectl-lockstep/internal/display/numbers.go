@@ -2,22 +2,11 @@ package display
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
 	"k8s.io/apimachinery/pkg/util/duration"
 )
-
-var kubernetesUnits = strings.NewReplacer(" ", "", "iB", "i")
-
-// Bytes spells a size in Kubernetes' units: 512B, 2.0Ki, 310Mi.
-func Bytes(n int64) string {
-	if n < 0 {
-		return "-" + Bytes(-max(n, -1<<62))
-	}
-	return kubernetesUnits.Replace(humanize.IBytes(uint64(n)))
-}
 
 // Count spells a number with commas.
 func Count(n int64) string { return humanize.Comma(n) }

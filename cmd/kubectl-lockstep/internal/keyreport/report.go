@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/internal/keymetrics"
 )
 
@@ -137,7 +138,7 @@ func Read(from io.Reader) (*Report, error) {
 		return nil, err
 	}
 	if len(data) > longestFile {
-		return nil, fmt.Errorf("it has more than %s", display.Bytes(longestFile))
+		return nil, fmt.Errorf("it has more than %s", human.ShortBytes(longestFile))
 	}
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		if data, err = yaml.YAMLToJSON(data); err != nil {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/internal/keymetrics"
 )
 
@@ -35,9 +36,9 @@ func (r *Report) Text() string {
 func (r *Report) sharded() bool { return len(r.Sources) != 1 || r.Sources[0].Cluster != r.Name }
 
 func (r *Report) summary() []string {
-	amount := fmt.Sprintf("%s keys take %s", display.Count(r.Total.Keys), display.Bytes(r.Total.Bytes))
+	amount := fmt.Sprintf("%s keys take %s", display.Count(r.Total.Keys), human.ShortBytes(r.Total.Bytes))
 	if r.Match != "" {
-		amount = fmt.Sprintf("%s keys match %s, and take %s", display.Count(r.Total.Keys), r.Match, display.Bytes(r.Total.Bytes))
+		amount = fmt.Sprintf("%s keys match %s, and take %s", display.Count(r.Total.Keys), r.Match, human.ShortBytes(r.Total.Bytes))
 	}
 	line := fmt.Sprintf("%s (%d shards): %s", r.Name, len(r.Sources), amount)
 	if !r.sharded() {
@@ -53,7 +54,7 @@ func (r *Report) summary() []string {
 	}
 	if r.Unseen.Keys > 0 {
 		lines = append(lines, fmt.Sprintf("%s more keys take %s. They have expired, or their slots are moving.",
-			display.Count(r.Unseen.Keys), display.Bytes(r.Unseen.Bytes)))
+			display.Count(r.Unseen.Keys), human.ShortBytes(r.Unseen.Bytes)))
 	}
 	if r.ComparedWith != nil {
 		lines = append(lines, fmt.Sprintf("Growth is since %s, %s ago.",
@@ -66,14 +67,14 @@ func (s Source) role() string {
 	if s.LagBytes == nil {
 		return s.Role
 	}
-	return fmt.Sprintf("%s, %s behind", s.Role, display.Bytes(*s.LagBytes))
+	return fmt.Sprintf("%s, %s behind", s.Role, human.ShortBytes(*s.LagBytes))
 }
 
 func (s Source) usage() string {
 	if s.MaxBytes == 0 {
 		return "-"
 	}
-	return display.Bytes(s.UsedBytes) + " of " + display.Bytes(s.MaxBytes)
+	return human.ShortBytes(s.UsedBytes) + " of " + human.ShortBytes(s.MaxBytes)
 }
 
 func share(part, whole int64) string {
@@ -107,11 +108,11 @@ func (r *Report) groupTable() []string {
 			kind = "mixed"
 		}
 		row := []string{
-			pattern, fmt.Sprint(g.Database), kind, display.Count(g.Keys), display.Bytes(g.Bytes),
+			pattern, fmt.Sprint(g.Database), kind, display.Count(g.Keys), human.ShortBytes(g.Bytes),
 			share(g.Bytes, r.Total.Bytes), share(g.WithoutTTL.Bytes, g.Bytes),
 		}
 		if g.Growth != nil {
-			row = append(row, signed(g.Growth.Bytes, display.Bytes), signed(g.Growth.Keys, display.Count))
+			row = append(row, signed(g.Growth.Bytes, human.ShortBytes), signed(g.Growth.Keys, display.Count))
 		}
 		rows = append(rows, row)
 	}
@@ -134,7 +135,7 @@ func (r *Report) largestTable() []string {
 			ttl = display.Duration(time.Duration(min(*key.TTLMillis, century.Milliseconds())) * time.Millisecond)
 		}
 		rows = append(rows, []string{
-			display.Cut(key.Name.String(), widestName), place, key.Type, display.Count(key.Length), display.Bytes(key.Bytes), ttl,
+			display.Cut(key.Name.String(), widestName), place, key.Type, display.Count(key.Length), human.ShortBytes(key.Bytes), ttl,
 		})
 	}
 	return display.Table(rows, 3, 4)
@@ -145,7 +146,7 @@ func (r *Report) shardTable() []string {
 	for _, s := range r.Sources {
 		row := []string{s.Cluster, "?", "?", s.usage(), "nobody"}
 		if s.Counted != nil {
-			row[1], row[2], row[4] = display.Count(s.Counted.Keys), display.Bytes(s.Counted.Bytes), s.Instance+" ("+s.role()+")"
+			row[1], row[2], row[4] = display.Count(s.Counted.Keys), human.ShortBytes(s.Counted.Bytes), s.Instance+" ("+s.role()+")"
 		}
 		rows = append(rows, row)
 	}

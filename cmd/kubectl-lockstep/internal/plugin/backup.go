@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/console"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 func (p *plugin) backupCommand() *cobra.Command {
@@ -52,7 +53,8 @@ func (p *plugin) backup(ctx context.Context, c *v1alpha1.LockstepCluster, name s
 		if err := p.awaitBackup(ctx, b); err != nil {
 			return err
 		}
-		p.say("Done: %s keys, %s. To restore it: kubectl lockstep restore NEW --from %s --backup %s", number(b.Status.Keys), size(b.Status.Bytes), c.Name, name)
+		p.say("Done: %s keys, %s. To restore it: kubectl lockstep restore NEW --from %s --backup %s", number(b.Status.Keys),
+			human.Bytes(b.Status.Bytes), c.Name, name)
 	}
 	return p.printer().PrintObj(b, p.Out)
 }
@@ -93,6 +95,6 @@ func (p *plugin) download(ctx context.Context, c *v1alpha1.LockstepCluster, l lo
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
-	p.say("Done: %s, %s.", path, size(meter.bytes))
+	p.say("Done: %s, %s.", path, human.Bytes(meter.bytes))
 	return nil
 }

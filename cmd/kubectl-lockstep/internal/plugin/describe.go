@@ -14,6 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/top"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // describe prints a cluster's status for people, below what the plugin has seen itself.
@@ -154,7 +155,7 @@ func backlogLeft(c *v1alpha1.LockstepCluster, m v1alpha1.Member) string {
 	if *lag > backlog {
 		return "none: a reconnect needs a full resync"
 	}
-	return fmt.Sprintf("%d%% (%s)", 100*(backlog-*lag)/backlog, size(backlog-*lag))
+	return fmt.Sprintf("%d%% (%s)", 100*(backlog-*lag)/backlog, human.Bytes(backlog-*lag))
 }
 
 func moment(t *metav1.Time) string {
@@ -205,7 +206,7 @@ func lost(f *v1alpha1.FailoverReport) string {
 	return text
 }
 
-// window prints how long a window lasts and, where that is known, how large it is: "4m10s (64 MiB)".
+// window prints how long a window lasts and, where that is known, how large it is: "4m10s (64Mi)".
 func window(lasts string, bytes *int64) string {
 	text := orDash(windowInWords(lasts))
 	if bytes == nil {

@@ -44,7 +44,7 @@ func TestWindowsAreGivenInTimeAndInBytes(t *testing.T) {
 	if err := describe(&out, c, &top.Model{}); err != nil {
 		t.Fatal(err)
 	}
-	if want := "4m10s (64 MiB) in memory, - (1.5 MiB) on disk"; !strings.Contains(out.String(), want) {
+	if want := "4m10s (64Mi) in memory, - (1.5Mi) on disk"; !strings.Contains(out.String(), want) {
 		t.Errorf("%q is missing in\n%s", want, out.String())
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // createFile writes a new file that only its owner can read. It gets its name when it is whole.
@@ -37,16 +39,9 @@ func (p *plugin) meter() *meter { return &meter{out: p.progress(), shown: time.N
 func (m *meter) Write(b []byte) (int, error) {
 	if m.bytes += int64(len(b)); time.Since(m.shown) >= 2*time.Second {
 		m.shown = time.Now()
-		fmt.Fprintf(m.out, "  %s so far\n", size(m.bytes))
+		fmt.Fprintf(m.out, "  %s so far\n", human.Bytes(m.bytes))
 	}
 	return len(b), nil
-}
-
-func size(bytes int64) string {
-	if bytes < 1<<20 {
-		return fmt.Sprintf("%d bytes", bytes)
-	}
-	return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20))
 }
 
 // nameOfNow appends the time to a name, in a form that suits files and resources.

@@ -14,6 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/console"
 	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 const (
@@ -101,7 +102,8 @@ func countKeys(info string) string {
 	evicted, limit := numbers["evicted_keys"], numbers["maxmemory"]
 	count := fmt.Sprintf("%d keys restored, %d evicted", keys+evicted, evicted)
 	if evicted > 0 || limit > 0 && numbers["used_memory"]-numbers["mem_not_counted_for_evict"] > limit {
-		count += fmt.Sprintf(".\nWarning: the data does not fit below maxmemory (%s): restore again, with a higher memory limit in -f MANIFEST", size(limit))
+		count += fmt.Sprintf(".\nWarning: the data does not fit below maxmemory (%s): "+
+			"restore again, with a higher memory limit in -f MANIFEST", human.Bytes(limit))
 	}
 	return count
 }

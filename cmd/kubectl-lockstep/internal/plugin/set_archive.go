@@ -13,6 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 var errOneShardsTarget = errors.New("--before-flush and --history apply to one shard only: give a set --until or --backup. " +
@@ -68,7 +69,7 @@ func (p *plugin) backupSet(ctx context.Context, set *v1alpha1.LockstepShardSet, 
 			}
 			bytes += list.Items[i].Status.Bytes
 		}
-		p.say("Done: all shards, %s. To restore it: kubectl lockstep restore NEW --from %s --backup %s", size(bytes), set.Name, name)
+		p.say("Done: all shards, %s. To restore it: kubectl lockstep restore NEW --from %s --backup %s", human.Bytes(bytes), set.Name, name)
 	}
 	return p.printer().PrintObj(list, p.Out)
 }

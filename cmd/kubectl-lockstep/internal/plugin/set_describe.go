@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/top"
+	"github.com/lockstep-db/lockstep/internal/human"
 	"github.com/lockstep-db/lockstep/internal/slots"
 )
 
@@ -56,7 +57,7 @@ func usage(u *v1alpha1.ShardUsage) string {
 	if u == nil {
 		return "-\t-"
 	}
-	text := strconv.FormatInt(u.Keys, 10) + "\t" + size(u.UsedBytes)
+	text := strconv.FormatInt(u.Keys, 10) + "\t" + human.Bytes(u.UsedBytes)
 	if u.MaxBytes > 0 {
 		text += fmt.Sprintf(" (%d%%)", 100*u.UsedBytes/u.MaxBytes)
 	}

@@ -43,7 +43,7 @@ func TestVerbsOnAShardSet(t *testing.T) {
 		status int
 		want   string
 	}{
-		{"status big", 0, `(?s)5461-8191 from big-0 to big-2.*50 of 200 keys \(25%\).*600 +3.0 MiB \(75%\) +8192 \(0-8191\).*big-2 +Missing`},
+		{"status big", 0, `(?s)5461-8191 from big-0 to big-2.*50 of 200 keys \(25%\).*600 +3Mi \(75%\) +8192 \(0-8191\).*big-2 +Missing`},
 		{"status big -o json", 0, `"kind": "LockstepShardSet"`},
 		{"status big-1", 0, "Shard of: +big"},
 		{"__complete status b", 0, "^big\nbig-0\nbig-1\n"},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 const (
@@ -84,7 +85,7 @@ func (o *observations) diagnoseErrors(c *Clients, atMaxClients bool, now time.Ti
 		findings = append(findings, Finding{"MemoryFull", Failing, "memory is full", fmt.Sprintf(
 			"%s has reached maxmemory (%s), and answers writes with OOM, because the policy %s lets it evict nothing. "+
 				"See what fills the memory: kubectl lockstep keys %s -n %s",
-			c.Instance, display.Bytes(usage.MaxBytes), info["maxmemory_policy"], o.cluster.Name, o.cluster.Namespace)})
+			c.Instance, human.ShortBytes(usage.MaxBytes), info["maxmemory_policy"], o.cluster.Name, o.cluster.Namespace)})
 	}
 	commands := own.rate(lately, "total_commands_processed")
 	for _, e := range c.Errors {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // The colors have a contrast of about 4 to both black and white, so the background need not be known. Each only
@@ -192,9 +193,9 @@ func (u Usage) memory() string {
 	case u.UsedBytes == nil:
 		return "?"
 	case u.MaxBytes == 0:
-		return display.Bytes(*u.UsedBytes)
+		return human.ShortBytes(*u.UsedBytes)
 	}
-	return display.Bytes(*u.UsedBytes) + "/" + display.Bytes(u.MaxBytes)
+	return human.ShortBytes(*u.UsedBytes) + "/" + human.ShortBytes(u.MaxBytes)
 }
 
 // rates leaves out what is not known.

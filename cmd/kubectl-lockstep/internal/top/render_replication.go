@@ -11,6 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // The bar takes the columns that the other cells leave, within these bounds.
@@ -50,7 +51,7 @@ func replicationRows(m *Model, cells int) [][]string {
 	for _, row := range m.Instances {
 		behind, asOf := "?", "now"
 		if row.BehindBytes != nil {
-			behind = display.Bytes(*row.BehindBytes)
+			behind = human.ShortBytes(*row.BehindBytes)
 		} else if row.Role == string(instance.RolePrimary) {
 			behind = ""
 		}
@@ -93,7 +94,7 @@ func outlook(row Instance, follows string, primaries int) string {
 	case row.Epoch != nil:
 		return ""
 	case row.Role == roleSyncing && row.ReceivedBytes != nil:
-		return warning("full resync, at " + display.Bytes(*row.ReceivedBytes))
+		return warning("full resync, at " + human.ShortBytes(*row.ReceivedBytes))
 	case row.Role == roleSyncing:
 		return warning("full resync under way")
 	case row.MostData:

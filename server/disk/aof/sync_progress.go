@@ -19,8 +19,8 @@ const (
 	longestPlainSync = 6
 )
 
-// pace is what the writer, its syncs and the owner share.
-type pace struct {
+// syncProgress is what the writer, its syncs and the owner share.
+type syncProgress struct {
 	mu sync.Mutex
 	extent
 	speed diskpace.Speed
@@ -37,22 +37,24 @@ type extent struct {
 }
 
 // begin is called for a new file, which is synced.
-func (p *pace) begin(size, offset int64) {
+func (p *syncProgress) begin(size, offset int64) {
 	p.update(func() { p.extent = extent{size: size, offset: offset, synced: size, writtenOut: size, syncingTo: size} })
 }
 
 // wrote is called when the file has a whole frame more.
-func (p *pace) wrote(size, offset int64) { p.update(func() { p.size, p.offset = size, offset }) }
+func (p *syncProgress) wrote(size, offset int64) {
+	p.update(func() { p.size, p.offset = size, offset })
+}
 
 // update makes a change under the lock, and returns the result.
-func (p *pace) update(change func()) extent {
+func (p *syncProgress) update(change func()) extent {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	change()
 	return p.extent
 }
 
-func (p *pace) backlog() diskpace.Backlog {
+func (p *syncProgress) backlog() diskpace.Backlog {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	running := diskpace.Sync{Bytes: p.syncingTo - p.synced, Took: since(p.syncBegan)}
@@ -62,7 +64,7 @@ func (p *pace) backlog() diskpace.Backlog {
 }
 
 // syncStall is for how long the sync under way has shown no progress; 0: there is none.
-func (p *pace) syncStall() time.Duration {
+func (p *syncProgress) syncStall() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return since(p.syncMoved)
@@ -70,7 +72,7 @@ func (p *pace) syncStall() time.Duration {
 
 // Backlog is how far the log is ahead of its disk. Any goroutine may ask.
 func (l *Log) Backlog() diskpace.Backlog {
-	b := l.writer.pace.backlog()
+	b := l.writer.syncProgress.backlog()
 	b.Queued = l.Waiting()
 	b.Blocked = max(since(l.writer.asked.Load()), since(l.writer.changing.Load()))
 	return b
@@ -81,7 +83,7 @@ func (l *Log) AheadOfDisk() bool { return l.Backlog().SyncLimit() != diskpace.Un
 
 // sync makes the present file durable, and returns up to which offset of the stream. It may run on any goroutine, while
 // the writer appends.
-func (p *pace) sync(file File, meter *diskio.Meter) (through int64, err error) {
+func (p *syncProgress) sync(file File, meter *diskio.Meter) (through int64, err error) {
 	before := p.update(func() { p.syncBegan, p.syncMoved = stamp(), stamp() })
 	beganShared := meter.HasSnapshot()
 	if onDisk, is := file.(diskFile); is && before.size-before.synced > largestPlainSync {
@@ -104,7 +106,7 @@ func (p *pace) sync(file File, meter *diskio.Meter) (through int64, err error) {
 
 // writeOut gives the disk the file in pieces, each of which shows progress: up to size, and on until the rest is small
 // enough for one sync. The rest keeps growing where writers are not slowed down, as on a replica.
-func (p *pace) writeOut(out *diskio.WriteOut, size int64) error {
+func (p *syncProgress) writeOut(out *diskio.WriteOut, size int64) error {
 	for {
 		now := p.update(func() {
 			p.writtenOut = p.size - out.Behind(p.size)

@@ -1,6 +1,6 @@
-// Package pace decides how much CPU time a walk through the keyspace leaves to others. Snapshots and
-// consistency checks walk by it. It reads no clock: the reactor, which owns a Pace, passes the time.
-package pace
+// Package cpushare decides how much CPU time a walk through the keyspace leaves to others. Snapshots and
+// consistency checks walk by it. It reads no clock: the reactor, which owns a Budget, passes the time.
+package cpushare
 
 import "time"
 
@@ -38,9 +38,9 @@ const (
 	scarceSlice   = 500 * time.Microsecond // while the allowance is used up
 )
 
-// Pace has the walk pause when the process uses too much of its allowance, or other threads want to
+// Budget has the walk pause when the process uses too much of its allowance, or other threads want to
 // run.
-type Pace struct {
+type Budget struct {
 	cpu      CPU
 	at, used time.Duration // the last look
 	left     time.Duration // of the allowance; negative: too much was used
@@ -52,7 +52,7 @@ type Pace struct {
 }
 
 // Begin starts a walk.
-func (p *Pace) Begin(cpu CPU, now time.Duration) {
+func (p *Budget) Begin(cpu CPU, now time.Duration) {
 	p.cpu = cpu
 	if cpu.Cores > 0 {
 		p.at, p.used = now, cpu.Used()
@@ -60,7 +60,7 @@ func (p *Pace) Begin(cpu CPU, now time.Duration) {
 }
 
 // Pause is how long the walk has to pause now.
-func (p *Pace) Pause(now time.Duration) time.Duration {
+func (p *Budget) Pause(now time.Duration) time.Duration {
 	if p.cpu.Cores <= 0 {
 		return 0
 	}
@@ -80,7 +80,7 @@ func (p *Pace) Pause(now time.Duration) time.Duration {
 
 // Slice is how long the walk keeps the reactor in a short turn. It takes more where clients use up the
 // allowance: between its pauses it would hardly move otherwise.
-func (p *Pace) Slice() time.Duration {
+func (p *Budget) Slice() time.Duration {
 	if p.left < 0 {
 		return scarceSlice
 	}
@@ -88,7 +88,7 @@ func (p *Pace) Slice() time.Duration {
 }
 
 // SliceBegins notes the time at which a slice begins.
-func (p *Pace) SliceBegins(now time.Duration) {
+func (p *Budget) SliceBegins(now time.Duration) {
 	if p.cpu.ByThread != nil {
 		p.began, p.worked = now, p.cpu.ByThread()
 	}
@@ -97,7 +97,7 @@ func (p *Pace) SliceBegins(now time.Duration) {
 // Rest is how long the walk rests after the slice that ends now. When more threads want to run than
 // there are processors, the kernel makes those wait that always want to, and clients wait with the
 // reactor. A thread that sleeps now and then goes first.
-func (p *Pace) Rest(now time.Duration) time.Duration {
+func (p *Budget) Rest(now time.Duration) time.Duration {
 	if p.cpu.ByThread == nil {
 		return 0
 	}

@@ -1,4 +1,4 @@
-package pace
+package cpushare
 
 import (
 	"testing"
@@ -10,7 +10,7 @@ import (
 func walked(cores, clients float64) (share float64, mostInPeriod time.Duration) {
 	const step, period, end = 100 * time.Microsecond, 100 * time.Millisecond, 10 * time.Second
 	var now, used, walking, next, inPeriod time.Duration
-	var p Pace
+	var p Budget
 	p.Begin(CPU{Cores: cores, Used: func() time.Duration { return used }}, now)
 	for ; now < end; now += step {
 		if now%period == 0 {
@@ -61,7 +61,7 @@ func TestTheWalkLeavesAPartOfTheAllowance(t *testing.T) {
 func TestTheWalkRestsWhileItsThreadHasToWaitForAProcessor(t *testing.T) {
 	const slice = 500 * time.Microsecond
 	var now, worked, rest time.Duration
-	var p Pace
+	var p Budget
 	p.Begin(CPU{ByThread: func() time.Duration { return worked }}, now)
 	for _, part := range []struct {
 		when        string
@@ -90,7 +90,7 @@ func TestTheWalkRestsWhileItsThreadHasToWaitForAProcessor(t *testing.T) {
 
 func TestLateTimersDoNotSlowTheWalkOnABusyMachine(t *testing.T) {
 	var now, worked, rested time.Duration
-	var p Pace
+	var p Budget
 	p.Begin(CPU{ByThread: func() time.Duration { return worked }}, now)
 	for range 1000 {
 		p.SliceBegins(now)
