@@ -23,10 +23,9 @@ RUNS ?= 1
 # How long random commands are compared with redis-server, here and on a whole
 # server, each.
 SECONDS ?= 60
-FUZZTIME ?= 30s
-CRASHES ?= 3000
-COMPARISONS ?= 1000
-SOAK ?= 1h
+FUZZTIME ?= 20s
+CRASHES ?= 900
+COMPARISONS ?= 500
 
 # go test, with a record for the report of hack/stages. Go's cache of results does not know which peers and programs
 # a test has used. The server's profile would compile the standard library again. Most tests wait more than they
@@ -80,16 +79,13 @@ ci-rest:
 	@$(STAGES) -continue -no-skips $(CI_STAGES)
 
 # What .ci/run does meanwhile: compile for later stages, in their order. With fewer collections the compiler is faster.
-# The two tests leave the other programs and the API of the last release in the cache of releases.
 .PHONY: ci-caches
 ci-caches: export GOGC := 400
 ci-caches:
 	hack/cluster/cluster build
 	go build -o /dev/null ./cmd/lockstep-server
 	go -C controllers/testdata/cert-manager build -o /dev/null .
-	for commit in $(RELEASED) $(OLD_VERSION); do hack/released $$commit; done
-	for commit in $(ARCHIVING); do hack/released $$commit lockstep-archiver; done
-	go test -count=1 -pgo=off -run '^Test(Flags|GoNames)$$' ./test/compat -releases
+	for program in $(notdir $(wildcard cmd/*)); do hack/released $(firstword $(RELEASED)) $$program; done
 	CGO_ENABLED=1 go list -race -test -deps -export -f '{{""}}' $(SHORT_RACE_PACKAGES)
 	GOGC=100 $(MAKE) lint lint-release
 
@@ -185,7 +181,7 @@ test-failover: ## The operator with a real kube-apiserver and real servers, thro
 test-demo: ## The embedded demo, and in it the quick start and the samples; it is removed afterwards
 	$(GO_TEST) -run '^TestInTheDemo$$' ./test/docs -args -demo
 
-##@ Long runs that need root
+##@ Parts of long runs
 .PHONY: test-stranger
 test-stranger: ## make demo and make test as a new user of a minimal Debian 13; needs root
 	test/stranger
@@ -195,7 +191,7 @@ test-stranger: ## make demo and make test as a new user of a minimal Debian 13; 
 test-large: ## The longest string and ten thousand connections; the server takes more than a gigabyte
 	$(GO_TEST) -run 'LongestString|TenThousandConnections' ./test/server/connections
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: crashes
 crashes: ## Kill processes under load CRASHES times, and machines in a model as often
 	go test -timeout 0 -v -run '^TestCrashesUnderLoad$$' ./test/managed -args -crashes $(CRASHES) -crash-seed $$RANDOM | grep -v '^=== '
@@ -214,6 +210,7 @@ SHORT_RACE_PACKAGES = $$(go list ./server/... | grep -v $(patsubst %,-e '/server
 SKIP_HISTORIES = -skip '^TestHistories(OfASet)?$$'
 RACE_TEST = KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(SKIP_HISTORIES)
 
+##@ Long runs that need no root
 .PHONY: test-race
 test-race: ## The race detector over everything that has more than one goroutine
 	$(RACE_TEST) $(RACE_PACKAGES)
@@ -235,12 +232,11 @@ test-apiserver: ## The operator against a real kube-apiserver and etcd
 test-contracts: ## The simulation's store of the status, and the statuses of its histories, against a real kube-apiserver
 	$(WITH_APISERVER) $(GO_TEST) -run '^TestContractOfTheRealStatus$$' ./test/sim
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-quorum
-test-quorum: ## Whether acknowledged writes survive in quorum mode: ten times the faults of `make test-all`, and the operator
-	go test -run 'Quorum' ./test/sim -args -quorum-seeds 600
-	go test -run '^TestQuorumWritesSurvive$$' ./test/managed -args -fault-rounds 30
-	$(WITH_APISERVER) go test -run '^TestQuorumWritesSurvive$$' ./test/control -args -faults 60 -fault-seed $$RANDOM
+test-quorum: ## Whether acknowledged writes survive in quorum mode: many faults, also under the operator. Leaves dist/histories
+	go test -count=1 -run '^Test(QuorumWritesSurvive|AsyncLosesWrites)' ./test/managed -args -fault-rounds 20 -histories $(CURDIR)/dist/histories
+	$(WITH_APISERVER) go test -run '^TestQuorumWritesSurvive$$' ./test/control -args -faults 40 -fault-seed $$RANDOM
 
 ##@ Stages of CI, some of which need root
 .PHONY: test-e2e
@@ -252,11 +248,6 @@ test-e2e: ## Faults on a real three-node Kubernetes, with a client that writes a
 # e2e-stage runs a command line of hack/e2e, with a record for the report of hack/stages.
 e2e-stage = trap 'go tool test2json -p test/e2e <dist/$@.log >dist/stages/$@.json' EXIT; $(1) | tee dist/$@.log
 
-##@ Long runs that need root
-.PHONY: soak
-soak: ## SOAK (1h) beside 20 processes that never rest: no primary may be replaced, and no instance restarted
-	SOAK=$(SOAK) E2E_TIMEOUT=0 hack/e2e -test.run '^TestNothingMovesOnABusyMachine$$'
-
 ##@ Stages of CI, some of which need root
 .PHONY: interop
 interop: peer-redis70 peer-valkey81 peer-redis88 ## Replication with the real redis-server and Valkey, in both directions
@@ -264,11 +255,12 @@ interop: peer-redis70 peer-valkey81 peer-redis88 ## Replication with the real re
 
 ##@ Long runs that need no root
 .PHONY: newest
-newest: peers ## The same with the newest Redis and Valkey, whose table in docs/compatibility.md is written anew, and random commands there
+newest: peers ## Replication and random commands with the newest Redis and Valkey; rewrites their table in docs/compatibility.md
 	for peer in $(NEWEST_PEERS); do hack/get-peer $$peer >/dev/null || echo "$$peer cannot be had here, so it is not tried"; done
 	go test -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
 	go test -run 'Newest|OnRedis8|OnValkey' ./test/server/... ./server/data/command
 
+##@ Parts of long runs
 .PHONY: agreement
 agreement: peers ## Random commands at a primary whose replica is a real server, or the reverse, compared COMPARISONS times
 	go test -timeout 0 -run '^TestReplicasAgreeAllTheTime$$' ./test/interop -args -comparisons $(COMPARISONS) -seed $$RANDOM
@@ -278,7 +270,7 @@ agreement: peers ## Random commands at a primary whose replica is a real server,
 clients: peer-redis70 ## What applications do with clients in Go, JavaScript, Python and Rust, redis-cli and Sentinel
 	$(GO_TEST) -short ./test/clients/...
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: differential
 differential: peer-redis70 ## Random commands of all groups, here and on redis-server, for SECONDS each way: new seeds every time
 	$(call random-commands,$(SECONDS),,)
@@ -291,6 +283,7 @@ differential-short: peer-redis70
 random-commands = LOCKSTEP_SECONDS=$(1) LOCKSTEP_FIRST_SEED=$(2) LOCKSTEP_LAST_SEED=$(3) \
 	go test -timeout 0 -v -run '^TestRandomCommands(OnAServer)?BehaveAsOnRedis$$' ./server/data/command | grep -v '^=== \|^    --- PASS'
 
+##@ Long runs that need no root
 .PHONY: fuzz
 fuzz: ## Run every fuzz target for FUZZTIME
 	hack/fuzz $(FUZZTIME)

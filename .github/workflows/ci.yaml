@@ -15,14 +15,14 @@ jobs:
     steps:
     - uses: actions/checkout@v5
       with:
-        fetch-depth: 0 # earlier releases are built from the history
+        fetch-depth: 0 # the last release is built from the history
         persist-credentials: false
     - uses: actions/setup-go@v6
       with:
         go-version: "1.26"
         check-latest: true
         cache-dependency-path: "**/go.sum"
-    - uses: mamba-org/setup-micromamba@v2 # linters and peers come built
+    - uses: mamba-org/setup-micromamba@v3 # linters and peers come built
       with:
         init-shell: none
     - run: sudo --preserve-env env "PATH=$PATH" .ci/run

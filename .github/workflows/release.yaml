@@ -21,7 +21,7 @@ jobs:
         cache-dependency-path: "**/go.sum"
     - run: make vulncheck
     - run: make release "REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" "DOWNLOAD_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
-    - uses: docker/login-action@v3
+    - uses: docker/login-action@v4
       with:
         registry: ghcr.io
         username: ${{ github.actor }}

@@ -1,3 +1,4 @@
+# Publishing fails until the repository's settings for Pages name the source "GitHub Actions".
 name: Site
 on:
   push:
@@ -19,11 +20,11 @@ jobs:
         go-version: "1.26"
         check-latest: true
         cache-dependency-path: "**/go.sum"
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     - run: make site
-    - uses: actions/upload-pages-artifact@v4
+    - uses: actions/upload-pages-artifact@v5
       with:
         path: dist/site/book
   publish:
@@ -38,4 +39,4 @@ jobs:
       url: ${{ steps.pages.outputs.page_url }}
     steps:
     - id: pages
-      uses: actions/deploy-pages@v4
+      uses: actions/deploy-pages@v5

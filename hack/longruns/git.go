@@ -10,6 +10,9 @@ import (
 // dirty follows the commit in the name of a tree with uncommitted changes.
 const dirty = "-dirty-"
 
+// shortCommit is how many digits of a commit the record has.
+const shortCommit = 12
+
 // `make newest` rewrites this page. That must not begin another record.
 const exceptRewritten = ":!docs/compatibility.md"
 
@@ -29,7 +32,7 @@ func commitOf(revision string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("find the commit %q: %w", revision, err)
 	}
-	return commit[:12], nil
+	return commit[:shortCommit], nil
 }
 
 // treeName names what is being tested: the commit, and a digest of the uncommitted changes to tracked files, if there are any.
@@ -46,12 +49,23 @@ func treeName() (string, error) {
 	return fmt.Sprintf("%s%s%x", commit, dirty, digest[:4]), nil
 }
 
-// changedSince lists the files that differ from the commit, including new and uncommitted ones.
-func changedSince(commit string) ([]string, error) {
-	tracked, err := git("diff", "--name-only", "--no-renames", "-z", commit, "--")
-	if err != nil {
-		return nil, err
+// history returns the commits of HEAD, each with the number of commits that were made after it.
+func history() (map[string]int, error) {
+	text, err := git("rev-list", "HEAD", "--")
+	ages := map[string]int{}
+	for age, commit := range strings.Fields(text) {
+		ages[commit[:shortCommit]] = age
 	}
-	untracked, err := git("ls-files", "--others", "--exclude-standard", "-z")
-	return strings.FieldsFunc(tracked+untracked, func(r rune) bool { return r == 0 }), err
+	return ages, err
+}
+
+// ownChangedSince reports whether the run's own files, or the versions of its tools, differ from those of the commit.
+func (r run) ownChangedSince(commit string) (bool, error) {
+	files, err := git(append([]string{"diff", "--name-only", commit, "--"}, strings.Fields(r.own)...)...)
+	if err != nil || files != "" || r.tools == "" {
+		return files != "", err
+	}
+	lines := "^(" + strings.ReplaceAll(r.tools, " ", "|") + ") "
+	files, err = git("diff", "--name-only", "-G", lines, commit, "--", toolVersions)
+	return files != "", err
 }

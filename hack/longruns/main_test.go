@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,7 +11,7 @@ import (
 
 // The recipe that interrupts make stays until make ends it: make exits with 2 if the signal meets the end of a recipe.
 const fakeMakefile = `SEEDS ?= 1000
-sizes seeds flaky engine tidy:
+sizes seeds flaky engine neighbour:
 	@echo $@$(ONLY)$(RELEASE) >>dist/made
 	@test $@ != seeds || echo '--- SKIP: TestWithoutAPeer'
 	@test $@ != flaky || test ! -e dist/broken
@@ -19,10 +20,11 @@ sizes seeds flaky engine tidy:
 `
 
 var fakeRuns = []run{
-	{target: "sizes", areas: after(sizing), cleanup: "tidy"},
-	{target: "seeds", areas: after(server), settings: "SEEDS"},
-	{target: "flaky", areas: after(server)},
-	{target: "engine", areas: after(packaging), needs: needs(need{"an engine", func() bool { return false }})},
+	{target: "sizes"},
+	{target: "seeds", settings: "SEEDS"},
+	{target: "flaky"},
+	{target: "engine", needs: needs(need{"an engine", func() bool { return false }})},
+	{target: "neighbour", own: "other/own_*", tools: "argocd helm@3"},
 }
 
 func newRepository(t *testing.T) {
@@ -35,7 +37,9 @@ func newRepository(t *testing.T) {
 	write(t, "Makefile", fakeMakefile)
 	write(t, ".gitignore", "dist\n")
 	write(t, "server/a.go", "")
+	write(t, toolVersions, "argocd 1\nhelm@3 1\nlinter 1\n")
 	commit(t)
+	mustGit(t, "tag released")
 }
 
 func write(t *testing.T, file, text string) {
@@ -58,16 +62,37 @@ func remove(t *testing.T, file string) {
 func commit(t *testing.T) {
 	t.Helper()
 	for _, args := range []string{"init", "add .", "-c user.name=test -c user.email=test@example.com commit -m change"} {
-		if _, err := git(strings.Fields(args)...); err != nil {
-			t.Fatal(err)
-		}
+		mustGit(t, args)
 	}
+}
+
+func mustGit(t *testing.T, args string) string {
+	t.Helper()
+	output, err := git(strings.Fields(args)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return output
+}
+
+func head(t *testing.T) string {
+	t.Helper()
+	return mustGit(t, "rev-parse HEAD")[:shortCommit]
+}
+
+// change commits a file, and returns the commit.
+func change(t *testing.T, file, text string) string {
+	t.Helper()
+	write(t, file, text)
+	commit(t)
+	return head(t)
 }
 
 // expect runs the command, and checks which targets it made, whether it succeeded, and phrases of its output or error.
 func expect(t *testing.T, opts options, made string, succeeds bool, phrases ...string) {
 	t.Helper()
 	write(t, "dist/made", "")
+	opts.released = cmp.Or(opts.released, "released")
 	var output strings.Builder
 	err := testLong(&output, fakeRuns, opts)
 	if err != nil {
@@ -88,18 +113,18 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 func TestOnlyWhatHasNotPassedIsRepeated(t *testing.T) {
 	newRepository(t)
 	write(t, "dist/broken", "")
-	expect(t, options{}, "sizes tidy seeds flaky", false, "flaky FAILED", "engine cannot run needs an engine", "skipped tests: 1")
+	expect(t, options{}, "sizes seeds flaky", false, "flaky FAILED", "engine cannot run needs an engine", "skipped tests: 1")
 	expect(t, options{check: true}, "", false, "not complete")
 	remove(t, "dist/broken")
 	expect(t, options{}, "flaky", true, "earlier failures: 1")
-	expect(t, options{check: true}, "", true, "3 passed, 0 failed, 1 cannot run here")
+	expect(t, options{check: true}, "", true, "3 passed, 0 mended, 0 failed, 1 cannot run here")
 	expect(t, options{only: "seeds", again: true}, "seeds", true)
 }
 
 func TestAnInterruptedRunIsNeitherPassedNorFailed(t *testing.T) {
 	newRepository(t)
 	write(t, "dist/interrupt", "")
-	expect(t, options{}, "sizes tidy seeds flaky", false, "interrupted")
+	expect(t, options{}, "sizes seeds flaky", false, "interrupted")
 	expect(t, options{check: true}, "", false, "flaky not run")
 	remove(t, "dist/interrupt")
 	expect(t, options{}, "flaky", true)
@@ -120,19 +145,62 @@ func TestTheChoiceOfRunsDoesNotReachThem(t *testing.T) {
 	expect(t, options{only: "seeds"}, "seeds", true)
 }
 
-func TestSinceRepeatsWhatAChangeCallsForAndCarriesOverTheRest(t *testing.T) {
+func TestAMendInTheServerLeavesTheRecordComplete(t *testing.T) {
+	newRepository(t)
+	candidate := change(t, "server/a.go", "a feature")
+	expect(t, options{}, "sizes seeds flaky", true)
+	change(t, "server/a.go", "a mend")
+	expect(t, options{check: true}, "", true, "seeds passed on "+candidate+" (1 behind HEAD)", "The record is complete")
+	expect(t, options{}, "", true)
+}
+
+func TestAFailureStandsUntilItsMendIsRecorded(t *testing.T) {
 	newRepository(t)
 	write(t, "dist/broken", "")
-	expect(t, options{}, "sizes tidy seeds flaky", false)
-	write(t, "controllers/growth/a.go", "")
-	expect(t, options{since: "HEAD", list: true}, "", true, "sizes", "Chosen: 1,")
+	candidate := head(t)
+	expect(t, options{}, "sizes seeds flaky", false)
+	mend := options{only: "flaky", mended: "TestX and seed 7"}
+	expect(t, mend, "", false, "this very commit")
+	write(t, "server/a.go", "a mend")
+	expect(t, mend, "", false, "commit the mend first")
 	commit(t)
+	expect(t, options{check: true}, "", false, "flaky FAILED on "+candidate)
+	expect(t, mend, "", true)
+	expect(t, options{}, "", true)
+	expect(t, options{check: true}, "", true, "failed on "+candidate, "mended in "+head(t)+": TestX and seed 7")
+	mustGit(t, "checkout HEAD~")
+	expect(t, options{check: true}, "", false, "flaky FAILED")
+}
+
+func TestPassesCountNeitherOnAnotherBranchNorForTheNextRelease(t *testing.T) {
+	newRepository(t)
+	change(t, "server/a.go", "a feature")
+	expect(t, options{}, "sizes seeds flaky", true)
+	expect(t, options{check: true, released: "HEAD"}, "", false, "4 not run")
+	mustGit(t, "checkout HEAD~")
+	change(t, "server/a.go", "another feature")
 	expect(t, options{check: true}, "", false, "4 not run")
-	expect(t, options{since: "HEAD~"}, "sizes tidy", true)
-	expect(t, options{check: true}, "", false, "carried over from", "flaky FAILED")
-	remove(t, "dist/broken")
-	expect(t, options{}, "flaky", true)
+}
+
+func TestARunWithAnotherProjectIsDueOnlyForItsOwnFilesAndVersions(t *testing.T) {
+	newRepository(t)
+	change(t, "server/a.go", "a feature")
+	change(t, toolVersions, "argocd 1\nhelm@3 1\nlinter 2\n")
+	expect(t, options{}, "sizes seeds flaky", true, "neighbour not due")
+	change(t, "other/own_test.go", "")
+	expect(t, options{check: true}, "", false, "neighbour not run its files or versions have changed")
+	expect(t, options{}, "neighbour", true)
+	tried := head(t)
+	change(t, "server/a.go", "a mend")
+	expect(t, options{check: true}, "", true, "neighbour passed on "+tried)
+	change(t, toolVersions, "argocd 1\nhelm@3 2\nlinter 2\n")
+	expect(t, options{}, "neighbour", true)
 	expect(t, options{check: true}, "", true)
+}
+
+func TestARunThatIsNotDueIsMadeWhenItIsNamed(t *testing.T) {
+	newRepository(t)
+	expect(t, options{only: "neighbour"}, "neighbour", true, "neighbour passed")
 }
 
 func TestUncommittedChangesDoNotCountForTheCommit(t *testing.T) {
@@ -140,7 +208,7 @@ func TestUncommittedChangesDoNotCountForTheCommit(t *testing.T) {
 	write(t, "dist/edit", "")
 	expect(t, options{only: "flaky"}, "flaky", false, "is not recorded")
 	remove(t, "dist/edit")
-	expect(t, options{}, "sizes tidy seeds flaky", true)
+	expect(t, options{}, "sizes seeds flaky", true)
 	expect(t, options{check: true}, "", false, "uncommitted")
 	write(t, "server/a.go", "")
 	expect(t, options{check: true}, "", false, "4 not run")
@@ -149,6 +217,8 @@ func TestUncommittedChangesDoNotCountForTheCommit(t *testing.T) {
 func TestBadInputRunsNothing(t *testing.T) {
 	newRepository(t)
 	expect(t, options{only: "sizes,typo"}, "", false, `"typo", which is not a long run`)
-	expect(t, options{since: "typo"}, "", false, `find the commit "typo"`)
+	expect(t, options{released: "typo"}, "", false, `find the commit "typo"`)
 	expect(t, options{cannotRun: "no time"}, "", false, "needs ONLY")
+	expect(t, options{mended: "TestX"}, "", false, "needs ONLY")
+	expect(t, options{only: "seeds", mended: "TestX"}, "", false, "no failure to mend")
 }

@@ -20,7 +20,6 @@ var (
 	amd64      = need{"amd64", func() bool { return runtime.GOARCH == "amd64" }}
 	docker     = need{"a Docker engine", dockerAnswers}
 	kind       = need{"kind and kubectl", func() bool { return onPath("kind") && onPath("kubectl") }}
-	mdbook     = need{"mdbook or micromamba", func() bool { return onPath("mdbook") || onPath("micromamba") }}
 	micromamba = need{"micromamba", func() bool { return onPath("micromamba") }}
 	npm        = need{"npm", func() bool { return onPath("npm") }}
 )

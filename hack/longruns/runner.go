@@ -14,18 +14,16 @@ import (
 	"time"
 )
 
-// withheld are the variables that do not reach a run. test-robustness has an ONLY of its own, RELEASE would test another
+// withheld are the variables that do not reach a run. Several runs have an ONLY of their own, RELEASE would test another
 // commit than the record's, and make's own variables would bring both back.
 var withheld = []string{"ONLY", "RELEASE", "UPGRADE_FROM", "MAKEFLAGS", "MAKEOVERRIDES", "MFLAGS", "MAKELEVEL"}
 
-// attempt makes the run, unless it has passed already or cannot be made, and records the result.
+// attempt makes the run, unless it cannot be made, and records the result.
 func attempt(w io.Writer, rec record, r run, opts options) error {
 	previous := rec.results[r.target]
-	if previous.Outcome == passed && !opts.again {
-		return nil
-	}
 	res := result{Outcome: cannotRun, Tree: rec.tree, Reason: opts.cannotRun, EarlierFailures: previous.EarlierFailures}
-	if previous.Outcome == failed {
+	hasFailed := previous.Outcome == failed || previous.Outcome == mended
+	if hasFailed {
 		res.EarlierFailures++
 	}
 	if res.Reason == "" {
@@ -39,7 +37,7 @@ func attempt(w io.Writer, rec record, r run, opts options) error {
 	}
 
 	logFile := rec.path(r.target + ".log")
-	if previous.Outcome == failed {
+	if hasFailed {
 		err := os.Rename(logFile, rec.path(fmt.Sprintf("%s.failure-%d.log", r.target, res.EarlierFailures)))
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
@@ -82,9 +80,6 @@ func execute(r run, logFile string) (outcome, error) {
 	defer signal.Stop(interrupted)
 
 	err = runMake(r.target, output)
-	if r.cleanup != "" {
-		err = errors.Join(err, runMake(r.cleanup, output))
-	}
 	var exit *exec.ExitError
 	switch {
 	case err == nil && len(interrupted) == 0:

@@ -3,88 +3,55 @@ package main
 // A run is a make target that is too long for CI, or needs what CI lacks.
 type run struct {
 	target  string
-	minutes int // a rough estimate for two cores
+	minutes int // for two cores and the default settings
 	needs   []need
-	// areas call for the run when they change. So does the makefile that defines the target.
-	areas []*area
 	// settings are the variables that change how much the run tests. The record names those that were set.
 	settings string
-	// cleanup is a target that ends what the run leaves running.
-	cleanup string
+	// own makes the run due only when one of these files or folders has changed. Without own, the run is due once for each release.
+	own string
+	// tools are the programs in toolVersions whose versions count as the run's own.
+	tools string
 }
 
-func needs(all ...need) []need   { return all }
-func after(all ...*area) []*area { return all }
+const toolVersions = "hack/tools/programs"
 
-// table is the one list of the long runs. Tests hold the makefiles, the weekly workflow and CONTRIBUTING.md to it.
-// The runs are made in this order, so those that start no Kubernetes nodes come first.
+func needs(all ...need) []need { return all }
+
+// table is the one list of the long runs. Tests hold the makefiles, the weekly workflow and the manual to it.
+// The runs are made in this order.
 var table = []run{
-	{target: "check", minutes: 3, areas: after(server, operator, backups, shards, sizing, plugin, simulation, serverTests)},
-	{target: "vulncheck", minutes: 3, areas: after(packaging), settings: "OFFLINE"},
-	{target: "simulate", minutes: 60, areas: after(server, operator, simulation), settings: "SEEDS HISTORIES"},
-	{target: "simulate-digest", minutes: 2, areas: after(simulation), settings: "DIGEST_SEEDS"},
-	{target: "simulate-shards", minutes: 10, areas: after(shards, operator, simulation), settings: "SEEDS HISTORIES"},
-	{target: "simulate-sizing", minutes: 15, areas: after(sizing)},
-	{target: "test-availability", minutes: 10, areas: after(server, operator, simulation)},
-	{target: "test-guarantees", minutes: 15, areas: after(server, operator, shards, simulation)},
-	{target: "test-race", minutes: 15, areas: after(server, operator, backups, shards, serverTests)},
-	{target: "crashes", minutes: 30, areas: after(server, disks, serverTests), settings: "CRASHES"},
-	{target: "differential", minutes: 3, areas: after(server), settings: "SECONDS"},
-	{target: "newest", minutes: 10, areas: after(server, serverTests)},
-	{target: "agreement", minutes: 10, areas: after(server, serverTests), settings: "COMPARISONS"},
-	{target: "fuzz", minutes: 40, areas: after(server, operator, backups, shards, plugin, trial, fuzzing), settings: "FUZZTIME"},
-	{target: "test-quorum", minutes: 20, areas: after(server, operator, simulation, serverTests, operatorTests)},
-	{target: "test-loss", minutes: 15, areas: after(server, operator, simulation, operatorTests), settings: "LOSS_FAULTS"},
-	{target: "test-consistency-checks", minutes: 2, areas: after(server, shards, serverTests), settings: "CHECKS FAULT_SEED"},
-	{target: "test-compressed", minutes: 5, areas: after(server, serverTests)},
-	{target: "test-big-move", minutes: 2, areas: after(shards, serverTests)},
-	{target: "test-stories", minutes: 60, areas: after(operator, backups, shards, sizing, operatorTests), settings: "STORIES"},
-	{target: "test-ageing", minutes: 10, areas: after(server, operator, backups, operatorTests), settings: "WEEKS"},
-	{target: "test-first-image", minutes: 3, areas: after(operator, operatorTests)},
-	{target: "test-insight", minutes: 5, areas: after(server, plugin, operatorTests)},
-	{target: "test-stores", minutes: 10, areas: after(backups)},
-	{target: "test-trial", minutes: 15, areas: after(server, trial), settings: "TRIALS"},
-	{target: "test-helm", minutes: 5, areas: after(charts, operatorTests)},
-	{target: "test-oldest-kubernetes", minutes: 10, needs: needs(micromamba), areas: after(operator, charts)},
-	{target: "test-monitoring", minutes: 10, areas: after(server, operator, charts, operatorTests)},
-	{target: "test-site", minutes: 2, needs: needs(mdbook), areas: after(manual)},
-	{target: "test-arm64", minutes: 5, areas: after(server, serverTests)},
-	{target: "demo", minutes: 5, areas: after(demo), settings: "CLUSTER", cleanup: "demo-down"},
+	{target: "vulncheck", minutes: 3, settings: "OFFLINE"},
+	{target: "simulate", minutes: 45, settings: "SEEDS"},
+	{target: "test-guarantees", minutes: 15},
+	{target: "test-race", minutes: 15},
+	{target: "fuzz", minutes: 30, settings: "FUZZTIME"},
+	{target: "test-processes", minutes: 80, settings: "CRASHES LOSS_FAULTS CHECKS FAULT_SEED SECONDS COMPARISONS TRIALS STORIES WEEKS"},
+	{target: "test-disks", minutes: 15, needs: needs(root), settings: "POWER_LOSSES FILE_SYSTEM"},
+	{target: "test-upgrade", minutes: 15, needs: needs(root)},
+	{target: "test-nodes", minutes: 120, needs: needs(root, npm), settings: "FAULTS_FOR FAULT_SEED SOAK"},
+	{target: "test-networks", minutes: 20, needs: needs(root)},
+	{target: "test-robustness", minutes: 70, needs: needs(root), settings: "SEED RESULTS SIDE_BY_SIDE"},
+	{target: "test-release", minutes: 30, needs: needs(root), settings: "ARCHITECTURES"},
 
-	{target: "test-disks", minutes: 10, needs: needs(root), areas: after(server, disks, operatorTests), settings: "POWER_LOSSES"},
-	{target: "compare-disks", minutes: 5, needs: needs(root), areas: after(disks), settings: "FILE_SYSTEM"},
-	{target: "test-buildah", minutes: 10, needs: needs(root), areas: after(packaging)},
-	{target: "test-split-brain", minutes: 15, needs: needs(root), areas: after(server, operator, nodeTests)},
-	{target: "test-back-off", minutes: 5, needs: needs(root), areas: after(operator, nodeTests)},
-	{target: "test-upgrade", minutes: 45, needs: needs(root), areas: after(server, operator, shards, charts, operatorTests, nodeTests)},
-	{target: "test-e2e-backup", minutes: 15, needs: needs(root), areas: after(backups, nodeTests)},
-	{target: "test-e2e-plugin", minutes: 10, needs: needs(root), areas: after(plugin, nodeTests)},
-	{target: "test-e2e-shards", minutes: 30, needs: needs(root), areas: after(shards, nodeTests)},
-	{target: "test-e2e-leftovers", minutes: 15, needs: needs(root), areas: after(operator, backups, shards, nodeTests)},
-	{target: "test-e2e-sizing", minutes: 30, needs: needs(root, npm), areas: after(sizing, nodeTests)},
-	{target: "test-e2e-network-policies", minutes: 10, needs: needs(root), areas: after(operator, charts, manual, nodeTests)},
-	{target: "test-e2e-ipv6", minutes: 10, needs: needs(root), areas: after(server, operator, backups, shards, nodeTests)},
-	{target: "test-trial-store", minutes: 5, needs: needs(root), areas: after(backups, charts, nodeTests)},
-	{target: "test-argocd", minutes: 10, needs: needs(root, micromamba), areas: after(operator, charts, nodeTests)},
-	{target: "test-prometheus-operator", minutes: 10, needs: needs(root, micromamba), areas: after(charts, nodeTests)},
-	{target: "test-release", minutes: 30, needs: needs(root), areas: after(packaging, charts), settings: "ARCHITECTURES"},
+	// These runs try the product with other projects.
+	{target: "newest", minutes: 10, own: "hack/get-peer test/interop/table_test.go"},
 	{
-		target: "test-serializability", minutes: 40, needs: needs(root), areas: after(server, operator, shards, serverTests, nodeTests),
-		settings: "FAULTS_FOR FAULT_SEED",
-	},
-	{target: "soak", minutes: 65, needs: needs(root), areas: after(server, operator, nodeTests), settings: "SOAK"},
-	{
-		target: "test-robustness", minutes: 180, needs: needs(root), areas: after(server, operator, disks, nodeTests),
-		settings: "SEED RESULTS SIDE_BY_SIDE",
+		target: "test-tools", minutes: 40, needs: needs(micromamba), tools: "helm@3 helm@4 mdbook",
+		own: "hack/make/operator.mk hack/get-store hack/site test/control/helm_test.go test/control/monitoring_test.go " +
+			"test/archive/emulators_test.go test/docs/site_test.go test/interop/arm64_test.go",
 	},
 	{
-		target: "test-platforms", minutes: 300, needs: needs(root), areas: after(server, operator, nodeTests),
-		settings: "SEED RESULTS SIDE_BY_SIDE",
+		target: "test-neighbours", minutes: 25, needs: needs(root, micromamba), tools: "argocd helm@3 prometheus rclone",
+		own: "hack/make/neighbours.mk hack/tools/prometheus-operator test/e2e/argocd_* test/e2e/prometheus_* test/e2e/trial_store_*",
 	},
-	{target: "test-cgroup2", minutes: 15, needs: needs(root, amd64), areas: after(sizing, cgroups), settings: "POD_MIB LIMIT EMULATE"},
-	{target: "test-cgroup2-cluster", minutes: 45, needs: needs(root, amd64), areas: after(cgroups), settings: "LIMIT EMULATE"},
-	{target: "test-stranger", minutes: 40, needs: needs(root), areas: after(demo), settings: "WARM"},
-
-	{target: "test-docker", minutes: 10, needs: needs(docker), areas: after(packaging)},
-	{target: "test-kind", minutes: 10, needs: needs(docker, kind), areas: after(demo, charts)},
+	{target: "test-buildah", minutes: 10, needs: needs(root), own: "Dockerfile hack/image"},
+	{
+		target: "test-platforms", minutes: 135, needs: needs(root), settings: "SEED RESULTS SIDE_BY_SIDE",
+		own: "test/e2e/robustness_cloud_* test/internal/robustness/plan.go hack/cluster/go.mod",
+	},
+	{
+		target: "test-machines", minutes: 100, needs: needs(root, amd64), settings: "POD_MIB LIMIT EMULATE WARM",
+		own: "test/cgroup2 test/stranger hack/lib/debian-root.sh hack/cluster/cluster hack/cluster/go.mod",
+	},
+	{target: "test-on-docker", minutes: 20, needs: needs(docker, kind), own: "Dockerfile hack/image hack/demo hack/lib/elsewhere.sh"},
 }

@@ -8,16 +8,18 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite the lists in long.yaml and CONTRIBUTING.md")
+var update = flag.Bool("update", false, "rewrite the list in long.yaml")
 
 // notLong are the targets that run tests, and are neither a stage of CI, nor a benchmark, nor a long run.
 var notLong = []string{
-	"test-all", "test-long", "test-quickstart", "test-manifests", "simulate-short", // sums and parts of other targets
-	"docs", "availability-table", // generators
+	"test-all", "test-long", // sums of other targets
+	"check", "simulate-short", "test-quickstart", "test-manifests", "test-e2e-sizing", "test-serializability", // choices among their tests
+	"docs", "availability-table", "stored-data", "simulate-digest", // generators and tools
 	"ci-caches", // runs parts of later stages for what they leave in caches
 }
 
@@ -30,7 +32,7 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-// makefiles changes to the repository's root, and returns the text of all makefiles and their recipes by target.
+// makefiles changes to the repository's root, and returns the text of all makefiles and their rules by target.
 func makefiles(t *testing.T) (string, map[string]string) {
 	t.Helper()
 	t.Chdir("../..")
@@ -39,97 +41,123 @@ func makefiles(t *testing.T) (string, map[string]string) {
 	for _, file := range parts {
 		text += read(t, file)
 	}
-	recipes := map[string]string{}
-	for _, rule := range regexp.MustCompile(`(?m)^([a-z0-9-]+):.*((?:\n\t.*)+)`).FindAllStringSubmatch(text, -1) {
-		recipes[rule[1]] = rule[2]
+	rules := map[string]string{}
+	for _, rule := range regexp.MustCompile(`(?m)^([a-z0-9-]+):([^#\n]*).*((?:\n\t.*)*)`).FindAllStringSubmatch(text, -1) {
+		rules[rule[1]] += rule[2] + rule[3]
 	}
-	return text, recipes
+	return text, rules
 }
 
-// CI excuses a skipped test that names another make target, so something has to run that target.
-func TestEveryTargetWithTestsIsInCIOrInTheTable(t *testing.T) {
-	text, recipes := makefiles(t)
-	stages := strings.Fields(strings.Join(regexp.MustCompile(`(?m)^\w+_STAGES \+?= .*`).FindAllString(text, -1), " "))
+// reached returns the targets, and those that their recipes make in turn.
+func reached(rules map[string]string, targets ...string) []string {
+	calls := regexp.MustCompile(`\$\(MAKE\)(?:.*\\\n)*.*`)
+	words := regexp.MustCompile(`[\w-]+`)
+	for i := 0; i < len(targets); i++ {
+		for _, word := range words.FindAllString(strings.Join(calls.FindAllString(rules[targets[i]], -1), " "), -1) {
+			if rules[word] != "" && !slices.Contains(targets, word) {
+				targets = append(targets, word)
+			}
+		}
+	}
+	return targets
+}
+
+func TestEveryTargetWithTestsIsInCIOrInALongRun(t *testing.T) {
+	text, rules := makefiles(t)
+	made := strings.Fields(strings.Join(regexp.MustCompile(`(?m)^\w+_STAGES \+?= .*`).FindAllString(text, -1), " "))
+	for _, r := range table {
+		made = append(made, reached(rules, r.target)...)
+	}
 	runsTests := regexp.MustCompile(`go (-C \S+ )?test|GO_TEST|hack/(e2e|fuzz)|random-commands`)
-	for target, recipe := range recipes {
-		hasTests := strings.HasPrefix(target, "test-") || runsTests.MatchString(recipe)
-		exempt := strings.HasPrefix(target, "bench") || slices.Contains(stages, target) || slices.Contains(notLong, target)
-		if hasTests && !exempt && !hasTarget(table, target) {
-			t.Errorf("nothing runs make %s: add it to hack/longruns/table.go", target)
+	for target, rule := range rules {
+		hasTests := strings.HasPrefix(target, "test-") || runsTests.MatchString(rule)
+		exempt := strings.HasPrefix(target, "bench") || slices.Contains(notLong, target)
+		if hasTests && !exempt && !slices.Contains(made, target) {
+			t.Errorf("nothing runs make %s: make it a part of a run in hack/longruns/table.go", target)
+		}
+	}
+}
+
+// CI excuses a skipped test that names another make target, so that target has to exist.
+func TestTheTargetsThatAreNamedExist(t *testing.T) {
+	_, rules := makefiles(t)
+	const mention = `(make |Plugin\(t, "|Target = ")(test|simulate|bench)-[a-z0-9-]*[a-z0-9]`
+	mentions, err := git("grep", "-noE", mention, "--", ":!docs/CHANGELOG.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(mentions) {
+		line = strings.TrimSpace(line)
+		if target := line[strings.LastIndexAny(line, ` "`)+1:]; rules[target] == "" {
+			t.Errorf("%s: there is no such target", line)
 		}
 	}
 }
 
 func TestEachRunIsATargetAndListsItsSettings(t *testing.T) {
-	text, recipes := makefiles(t)
+	text, rules := makefiles(t)
 	defaults := regexp.MustCompile(`(?m)^(\w+) \?=`).FindAllStringSubmatch(text, -1)
 	for _, r := range table {
-		if recipes[r.target] == "" || r.minutes == 0 || len(r.areas) == 0 {
-			t.Errorf("%s needs a recipe in a makefile, its minutes and its areas", r.target)
+		if rules[r.target] == "" || r.minutes == 0 {
+			t.Errorf("%s needs a rule in a makefile, and its minutes", r.target)
 		}
-		for _, d := range defaults {
-			if strings.Contains(recipes[r.target], "$("+d[1]+")") && !slices.Contains(strings.Fields(r.settings), d[1]) {
-				t.Errorf("make %s reads %s: add it to the run's settings, so that the record shows it", r.target, d[1])
+		for _, part := range reached(rules, r.target) {
+			for _, d := range defaults {
+				isListed := slices.Contains(strings.Fields(r.settings), d[1]) || d[1] == "VERSION"
+				if strings.Contains(rules[part], "$("+d[1]+")") && !isListed {
+					t.Errorf("make %s reads %s: add it to the settings of %s, so that the record shows it", part, d[1], r.target)
+				}
 			}
 		}
 	}
 }
 
-func TestThePathsOfAreasExist(t *testing.T) {
-	for _, a := range areas {
-		for _, path := range strings.Fields(a.paths) {
-			if _, err := os.Stat(filepath.Join("../..", path)); err != nil {
-				t.Error(err)
-			}
-		}
-	}
-}
-
-func TestWhichRunsAChangeCallsFor(t *testing.T) {
+// A file that has moved would never make its run due again.
+func TestTheOwnFilesAndToolsOfRunsExist(t *testing.T) {
 	t.Chdir("../..")
-	for _, c := range []struct{ file, chosen, spared string }{
-		{"controllers/growth/a.go", "simulate-sizing test-e2e-sizing", "test-argocd test-arm64"},
-		{"controllers/decide/a.go", "simulate test-split-brain", "test-arm64 test-stores"},
-		{"api/instance/a.go", "test-arm64 test-back-off", "test-site"},
-		{"server/disk/aof/a.go", "compare-disks test-quorum", "test-helm"},
-		{"hack/make/loss.mk", "test-loss", "simulate"},
-		{"server/data/script/engine_test.go", "fuzz test-race", "test-robustness soak"},
-		{"server/disk/rdb/testdata/fuzz/FuzzDecode/1", "fuzz", "test-platforms"},
-		{"test/e2e/robustness_test.go", "test-robustness", "fuzz"},
-		{"hack/fuzz", "fuzz", "simulate"},
-		{"go.mod", "vulncheck test-site soak", ""},
-	} {
-		chosen := slices.DeleteFunc(slices.Clone(table), func(r run) bool { return !r.isCalledForBy(c.file) })
-		for _, target := range strings.Fields(c.chosen + " " + c.spared) {
-			if want := slices.Contains(strings.Fields(c.chosen), target); hasTarget(chosen, target) != want {
-				t.Errorf("%s calls for %s: want %v", c.file, target, want)
+	for _, r := range table {
+		for _, pattern := range strings.Fields(r.own) {
+			if files, _ := filepath.Glob(pattern); len(files) == 0 {
+				t.Errorf("%s: no file is %s", r.target, pattern)
+			}
+		}
+		for _, tool := range strings.Fields(r.tools) {
+			if !strings.Contains(read(t, toolVersions), "\n"+tool+" ") {
+				t.Errorf("%s: %s lacks %s", r.target, toolVersions, tool)
 			}
 		}
 	}
 }
 
-func TestTheWorkflowAndTheGuideFollowTheTable(t *testing.T) {
-	var matrix, rows strings.Builder
+func TestTheRunsOfEachReleaseFitAWorkingDay(t *testing.T) {
+	minutes := 0
+	for _, r := range table {
+		if r.own == "" {
+			minutes += r.minutes
+		}
+	}
+	if len(table) > 20 || minutes > 8*60 {
+		t.Errorf("the table has %d runs, and each release takes %d minutes; want at most 20 runs and 8 hours", len(table), minutes)
+	}
+}
+
+func TestTheWorkflowAndTheManualFollowTheTable(t *testing.T) {
+	const workflow = "../../.github/workflows/long.yaml"
+	limit, err := strconv.Atoi(regexp.MustCompile(`timeout-minutes: (\d+)`).FindStringSubmatch(read(t, workflow))[1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	var matrix strings.Builder
 	for _, r := range table {
 		fmt.Fprintf(&matrix, "        - %s\n", r.target)
-	}
-	for _, a := range areas {
-		var withoutRoot, withRoot []string
-		for _, r := range table {
-			switch {
-			case !slices.Contains(r.areas, a):
-			case heading(r) == noRootHeading:
-				withoutRoot = append(withoutRoot, "`"+r.target+"`")
-			default:
-				withRoot = append(withRoot, "`"+r.target+"`")
-			}
+		if 2*r.minutes > limit {
+			t.Errorf("%s takes %d minutes, which is too near the workflow's limit of %d", r.target, r.minutes, limit)
 		}
-		if a.subject != "" {
-			fmt.Fprintf(&rows, "| %s | %s | %s |\n", a.subject, strings.Join(withoutRoot, ", "), strings.Join(withRoot, ", "))
+		if !strings.Contains(read(t, "../../docs/internals/testing.md"), "\n| `"+r.target+"` |") {
+			t.Errorf("docs/internals/testing.md has no row for %s", r.target)
 		}
 	}
-	compareList(t, "../../.github/workflows/long.yaml", `target:.*\n((?: +- .*\n)*)`, matrix.String())
-	compareList(t, "../../docs/CONTRIBUTING.md", `\| a change to .*\n.*\n((?:\|.*\n)*)`, rows.String())
+	compareList(t, workflow, `target:.*\n((?: +- .*\n)*)`, matrix.String())
 }
 
 // compareList compares the pattern's group in the file with the wanted text.
@@ -194,7 +222,7 @@ func TestTheFullHelpGroupsRunsByWhatTheyNeed(t *testing.T) {
 		}
 	}
 	for _, r := range table {
-		if got := headings[r.target]; got != heading(r) && got != "Every day" {
+		if got := headings[r.target]; got != heading(r) {
 			t.Errorf("make %s is under %q: put `##@ %s` above it", r.target, got, heading(r))
 		}
 	}

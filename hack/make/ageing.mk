@@ -2,7 +2,7 @@
 
 WEEKS ?= 54
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-ageing
 test-ageing: ## WEEKS of reconnects, resyncs, switchovers, backups and renewals in the same processes; nothing may keep growing (ten minutes)
 	$(WITH_APISERVER) go test -timeout 0 -count=1 -v -run '^TestNothingGrowsWithAge$$' ./test/control -args -weeks $(WEEKS)

@@ -4,7 +4,7 @@ test-s3: ## The archive against a real S3 server
 	hack/get-tool weed >/dev/null
 	$(GO_TEST) -run S3 ./test/archive
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-stores
 test-stores: ## The archive against the emulators of Azure and Google, and 30 random histories
 	go test -run 'TestAzure|TestGoogle|TestRandomHistories' ./test/archive -args -emulators -histories 30

@@ -1,6 +1,6 @@
 # Bytes and memory.
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-compressed
 test-compressed: ## The tests of crashes, partial resyncs and quorum with all links compressed
 	go test -short -parallel 4 ./test/managed -args -compression yes
@@ -9,11 +9,6 @@ test-compressed: ## The tests of crashes, partial resyncs and quorum with all li
 .PHONY: bench-links
 bench-links: say-version ## Replication over a distance, with and without compression (two minutes, on an idle machine)
 	go test -run '^$$' -bench Distance -benchtime 1x ./test/managed
-
-# An earlier name, for the rows that it had.
-.PHONY: bench-zones
-bench-zones:
-	$(MAKE) bench-deployed DEPLOYED="-deployed.rows 'JSON.*peak'"
 
 .PHONY: bench-cache
 bench-cache: say-version peer-valkey91 peer-redis86 ## Resident memory of a full cache, beside Valkey and Redis

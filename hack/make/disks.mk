@@ -11,10 +11,10 @@ DISK_CONTRACTS = ./server/disk/aof ./server/disk/datadir/live
 
 ##@ Long runs that need root
 .PHONY: test-disks
-test-disks: ## Servers and clusters on ext4 and XFS whose devices hang, fail, crawl and lose power; needs root (ten minutes)
-	go test -run 'Disk' ./test/sim -args -disk-seeds 100
+test-disks: ## Servers and clusters on ext4 and XFS whose devices hang, fail, crawl and lose power, and compare-disks
 	$(ON_REAL_DISKS) go test $(DISK_TESTS) -v -count=1 -parallel 4 -timeout 30m -skip '^TestComparison' ./test/disks -args -power-losses $(POWER_LOSSES)
 	$(ON_REAL_DISKS) go test $(DISK_TESTS) -v -count=1 -parallel 2 -timeout 30m -run '^TestDisk' ./test/control $(DISK_CONTRACTS)
+	@$(MAKE) compare-disks
 
 ##@ Stages of CI, some of which need root
 .PHONY: test-disks-short
@@ -22,7 +22,7 @@ test-disks-short: ## The part of test-disks that CI runs
 	$(ON_REAL_DISKS) $(GO_TEST) $(DISK_TESTS) -short -skip '^TestDisk(sA|Shut|OfTheTarget)' \
 		-run '^Test(Disk|ARewrite|ARestartDoesNot|AFileSystem|TheAdviceFor|Everysec|LossesOfPower)' ./test/disks ./test/control $(DISK_CONTRACTS)
 
-##@ Long runs that need root
+##@ Parts of long runs
 .PHONY: compare-disks
 compare-disks: say-version ## How long writers wait on six kinds of disks, beside Valkey; RELEASE=COMMIT judges an earlier server; needs root (five minutes)
 	hack/get-peer valkey91

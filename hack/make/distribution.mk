@@ -22,7 +22,7 @@ publish: ## Push the image of dist/release, and draft a GitHub release of its fi
 test-release: release lint-release ## Install on the local Kubernetes from the release's files, and from a fresh clone
 	go -C hack/release test -count=1 -v ./...
 
-##@ Long runs that need a Docker engine
+##@ Parts of long runs
 .PHONY: test-docker
 test-docker: ## The Dockerfile gives the same files and owners as `make image`; needs Docker
 	hack/image/compare

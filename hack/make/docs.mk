@@ -10,7 +10,7 @@ docs: ## Regenerate docs/reference, and check all links
 .PHONY: test-quickstart
 test-quickstart: test-demo ## The commands of docs/quickstart.md; the same as test-demo
 
-##@ Long runs that need a Docker engine
+##@ Parts of long runs
 .PHONY: test-kind
 test-kind: ## The quick start on kind, which is removed afterwards; needs Docker, kind and kubectl
 	go test -count=1 -run '^TestTheQuickStartOnKind$$' ./test/docs -args -on-kind
@@ -28,7 +28,7 @@ site: ## Build the manual as a site with search, in dist/site/book; needs mdbook
 	cp hack/site/book.toml hack/site/site.css dist/site
 	mdbook=$$(command -v mdbook || hack/get-tool mdbook) && "$$mdbook" build dist/site
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-site
 test-site: site ## The site has no dead link and loads nothing from another host, and its search works in Chromium
 	hack/install-packages chromium

@@ -4,7 +4,7 @@ BEGIN {
 	FS = ":.*## "
 	count = split("Every day|Build, install and release|Generators and tools|Stages of CI, some of which need root|" \
 		"Long runs that need no root|Long runs that need root|Long runs that need a Docker engine|" \
-		"Benchmarks, which need an idle machine", order, "|")
+		"Parts of long runs|Benchmarks, which need an idle machine", order, "|")
 	for (i = 1; i <= count; i++) known[order[i]] = 1
 	format = "  make %-" (only ? 11 : 25) "s %s\n"
 }

@@ -6,7 +6,7 @@ PROMETHEUS_OPERATOR = github.com/prometheus-operator/prometheus-operator
 # $(call module-directory,DIRECTORY,MODULE) downloads a module from within a directory, and prints where its files are.
 module-directory = go -C $(1) mod download -json $(2) | awk -F '"' '$$2 == "Dir" { print $$4 } $$2 == "Error" { print $$4 >"/dev/stderr" }'
 
-##@ Long runs that need root
+##@ Parts of long runs
 .PHONY: test-argocd
 test-argocd: ## Argo CD syncs, upgrades and deletes both charts on the local Kubernetes, without drift; needs root and micromamba
 	argocd=$$(hack/get-tool argocd); helm=$$(hack/get-tool helm@3); source=$$($(call module-directory,/,$(ARGO_CD_MODULE))); \
@@ -28,12 +28,13 @@ test-trial-store: ## The quick start's trial store with the real rclone: back up
 	rclone=$$(hack/get-tool rclone); \
 		LOCKSTEP_RCLONE=$$rclone LOCKSTEP_PLUGIN_DIR=$(CURDIR)/dist/plugin hack/e2e -test.run '^TestTheTrialStore'
 
+##@ Long runs that need root
 .PHONY: test-buildah
 test-buildah: ## buildah builds the Dockerfile without a registry, and the image's programs run; needs root
 	hack/install-packages buildah busybox redis-cli
 	hack/image/try-dockerfile
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-arm64
 test-arm64: ## The arm64 server, under emulation, replicates with this machine's, and each opens the other's files
 	hack/install-packages qemu-aarch64-static

@@ -1,6 +1,6 @@
 # The operator on other platforms.
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-oldest-kubernetes
 test-oldest-kubernetes: ## The operator's API tests on Kubernetes 1.30, the oldest that the chart admits (needs micromamba)
 	@command -v micromamba >/dev/null || { echo "micromamba installs this Kubernetes from conda-forge: put it on the PATH" >&2; exit 1; }
@@ -8,11 +8,6 @@ test-oldest-kubernetes: ## The operator's API tests on Kubernetes 1.30, the olde
 		{ [[ -x $$dir/bin/kube-apiserver ]] || micromamba create -qy -p "$$dir" -c conda-forge kubernetes-server=1.30 kubernetes-client=1.30 etcd; } && \
 		KUBEBUILDER_ASSETS="$$dir/bin" go test ./controllers/... ./api/v1alpha1/... ./charts/...
 
-.PHONY: test-first-image
-test-first-image: ## A cluster whose spec.image is the first release, which is built first
-	$(WITH_APISERVER) old=$$(hack/released 7df572e) && LOCKSTEP_TEST_FIRST_SERVER="$$old/bin/lockstep-server" go test -run FirstRelease ./test/control
-
-##@ Long runs that need root
 .PHONY: test-cgroup2
 test-cgroup2: ## The operator's memory plan under cgroup v2, in a virtual machine (root, amd64; installs qemu and debootstrap)
 	test/cgroup2/run memory
@@ -28,7 +23,7 @@ test-alerts: ## The chart's alerts on made-up series, with promtool
 	hack/install-packages promtool
 	promtool test rules charts/testdata/rules_test.yaml
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-monitoring
 test-monitoring: test-alerts ## A real Prometheus scrapes a cluster through faults: alerts fire and clear, and every panel has data
 	hack/install-packages prometheus

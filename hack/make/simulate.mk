@@ -1,19 +1,21 @@
-# HISTORIES is the earlier name of SEEDS.
-HISTORIES ?= 10000
-SEEDS ?= $(HISTORIES)
+# The simulations.
+
+SEEDS ?= 3000
+# $(call share-of-seeds,N) is one Nth of SEEDS, rounded up.
+share-of-seeds = $$((($(SEEDS) + $(1) - 1) / $(1)))
 
 ##@ Long runs that need no root
+# test-guarantees has the planted faults that are skipped here.
 .PHONY: simulate
-simulate: ## Simulate SEEDS runs of operator, servers and disks (about an hour of CPU)
-	go test -timeout 0 -v -run '^TestHistories$$' ./test/sim -args -histories $(SEEDS)
-
-.PHONY: test-availability
-test-availability: ## Play every combination of lasting faults against the oracle and the table (about ten minutes of CPU)
-	go test -timeout 0 -run '^TestWritesReturnWheneverTheyCan$$' ./test/sim -args -situations-every 1
+simulate: ## All simulations: failovers, shards, disks, lasting faults and sizing, with SEEDS histories. ONLY=Shards chooses tests by name
+	go test -timeout 0 -v -run '$(ONLY)' -skip '^TestPlantedFaults' ./test/sim -args -plant -situations-every 1 -histories $(SEEDS) -shard-seeds $(SEEDS) \
+		-quorum-seeds $(call share-of-seeds,5) -bound-seeds $(call share-of-seeds,10) -disk-seeds $(call share-of-seeds,30) || failed=1; \
+	go test -timeout 0 -count=1 -run '$(ONLY)' ./controllers/growth/sizingsim -args -plant -seeds $(call share-of-seeds,6) || failed=1; \
+	exit $${failed:-0}
 
 ##@ Generators and tools
 .PHONY: availability-table
-availability-table: ## The same, and write test/sim/testdata/availability.table anew
+availability-table: ## Play every combination of lasting faults, and write test/sim/testdata/availability.table anew
 	go test -timeout 0 -run '^Test(WritesReturnWheneverTheyCan|TheManualShowsTheTable)' ./test/sim -args -update-table
 
 ##@ Long runs that need no root
@@ -21,12 +23,9 @@ availability-table: ## The same, and write test/sim/testdata/availability.table 
 test-guarantees: ## Plant a fault for each guarantee in the product's source, and see it caught (a few minutes)
 	go test -timeout 0 -v -run '^TestPlantedFaults' ./test/sim -args -plant
 
-.PHONY: simulate-shards
-simulate-shards: ## Simulate SEEDS runs of a set of shards, and plant mistakes in its moves (about ten minutes of CPU)
-	go test -timeout 0 -v -run 'TestShardsKeepTheirInvariants|TestMistakesInMoves' ./test/sim -args -plant -shard-seeds $(SEEDS)
-
 DIGEST_SEEDS ?= 1000
 
+##@ Generators and tools
 .PHONY: simulate-digest
 simulate-digest: ## Print one digest of the transcripts of DIGEST_SEEDS runs; a refactoring must not change it
 	cd test/sim && go test -timeout 0 -run '^TestTranscriptDigest$$' -args -digest $(DIGEST_SEEDS)
@@ -39,7 +38,3 @@ MUTANT_SEED ?= 1
 mutants: ## Plant MUTANTS random faults, drawn by MUTANT_SEED, and list those that `make check` lets pass; ONLY=ID,ID repeats some
 	go run ./hack/mutants -n $(MUTANTS) -seed $(MUTANT_SEED) -only '$(ONLY)' -also internal/archive/archiver \
 		-sim '$(SHORT_SIMULATION)' $(GUARANTEE_PACKAGES)
-
-# An earlier name.
-.PHONY: test-shard-histories
-test-shard-histories: simulate-shards

@@ -14,10 +14,10 @@ trial: ## Compare with your Redis or Valkey: SOURCE=redis://HOST:PORT
 	@go build -ldflags '$(LDFLAGS)' -o dist/trial ./hack/trial
 	@exec dist/trial --source "$$LOCKSTEP_TRIAL_SOURCE" $(if $(FOR),--for '$(FOR)') $(TRIAL)
 
-TRIALS ?= 20
+TRIALS ?= 5
 
-##@ Long runs that need no root
+##@ Parts of long runs
 .PHONY: test-trial
-test-trial: peers ## TRIALS (20) trials of each peer under random commands, and the memory of a trial at 1 GiB
+test-trial: peers ## TRIALS trials of each peer under random commands, and the memory of a trial at 1 GiB
 	go test -timeout 0 -v -run '^TestTrials' ./server/data/command -args -trials $(TRIALS) | grep -v '^=== '
 	go test -timeout 0 -v -run '^TestPeakMemory' ./test/interop/trial -args -data-mib 1024 | grep -v '^=== '

@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
-// TestStandalone has clients change the roles. "make crashes" plays this and the other games for a thousand rounds.
+// TestStandalone has clients change the roles. "make crashes" plays this and the other games for hundreds of rounds.
 func TestStandalone(t *testing.T) {
 	g := newGame(t, damage+"|"+diskTrouble, func(n *node) { n.Instance = servertest.StartProcess(t, n.args...) })
 	for range *rounds {

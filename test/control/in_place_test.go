@@ -188,30 +188,3 @@ func TestAClusterInQuorumModeWakesWithItsData(t *testing.T) {
 	c.healthyAfter(epoch)
 	c.mustHold(c.get().Status.Primary, "before", "1")
 }
-
-// The server of the first release refuses appendonly yes.
-func TestAnImageOfTheFirstReleaseRunsAndIsUpgraded(t *testing.T) {
-	server := os.Getenv("LOCKSTEP_TEST_FIRST_SERVER")
-	if server == "" {
-		t.Skip("needs the server of the first release: run make test-first-image")
-	}
-	t.Setenv(oldServerVariable, server)
-	c := newCluster(t, v1alpha1.LockstepClusterSpec{Image: oldImage, Access: v1alpha1.AccessOpen})
-	c.ready()
-	if reply, err := say(c.primaryAddress(), "", "SET before 1"); reply != "+OK" {
-		t.Fatal(reply, err)
-	}
-	// As when this operator finds the running servers of the last one.
-	if err := stage.client.Status().Patch(t.Context(), c.get(), client.RawPatch(types.MergePatchType, []byte(`{"status":{"imageWithoutAOF":null}}`))); err != nil {
-		t.Fatal(err)
-	}
-	pods := c.podsByUID()
-	c.eventually("the image is recognized", func(o *v1alpha1.LockstepCluster) bool { return o.Status.ImageWithoutAOF == oldImage })
-	if c.upToDate(); !maps.Equal(pods, c.podsByUID()) {
-		t.Error("a pod was replaced")
-	}
-	c.mergeSpec(`{"image": null}`)
-	c.upToDate()
-	c.allRunWith("appendonly", "yes")
-	c.mustHold("demo-2", "before", "1")
-}

@@ -70,7 +70,7 @@ func (c *cluster) writeThroughFailovers() (n int64) {
 }
 
 func TestBackupOutlivesFailoversAFlushAndItsNamespace(t *testing.T) {
-	needPlugin(t, "test-e2e-backup")
+	needPlugin(t, "test-nodes")
 	store := storetest.S3(t, controlPlane)
 	var acknowledged int64
 	var image string
@@ -125,7 +125,7 @@ func TestBackupOutlivesFailoversAFlushAndItsNamespace(t *testing.T) {
 }
 
 func TestBackupIsDrilledAndRestoredToEachKindOfTarget(t *testing.T) {
-	needPlugin(t, "test-e2e-backup")
+	needPlugin(t, "test-nodes")
 	store := storetest.S3(t, controlPlane)
 	c := newCluster(t, "cache", func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Instances, lc.Spec.Storage.Ephemeral, lc.Spec.TLS = 1, true, &v1alpha1.TLSSpec{}

@@ -61,7 +61,7 @@ func (c *cluster) commandTime(instance, command string) float64 {
 }
 
 func TestPluginShowsKeysLoadAndAFailover(t *testing.T) {
-	needPlugin(t, "test-e2e-plugin")
+	needPlugin(t, "test-nodes")
 	c := newCluster(t, "seen", func(*v1alpha1.LockstepCluster) {})
 	primary, pods := c.pod(c.get().Status.Primary), c.podUIDs()
 	c.succeeds("cli seen -- RPUSH jobs a b c d e f g h i j k l m n o p", "^16\n$")

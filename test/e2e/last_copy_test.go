@@ -133,7 +133,7 @@ func (c *cluster) awaitVerdict(rdb *redis.Client, fresh []int64) (diverged strin
 }
 
 func TestBackupAndStandbyKeepTheLastCopy(t *testing.T) {
-	needPlugin(t, "test-e2e-backup")
+	needPlugin(t, "test-nodes")
 	store := storetest.S3(t, controlPlane)
 	c := newCluster(t, "demo", nil)
 	c.backUpTo(store)
@@ -208,7 +208,7 @@ func (c *cluster) undoDeletions(app *journal) {
 }
 
 func TestBackupGoesOnWithoutItsArchiverAndEndsWholeAtHibernation(t *testing.T) {
-	needPlugin(t, "test-e2e-backup")
+	needPlugin(t, "test-nodes")
 	store := storetest.S3(t, controlPlane)
 	c := newCluster(t, "solo", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Instances = 1 })
 	c.backUpTo(store)
@@ -247,7 +247,7 @@ func (c *cluster) recreate(withVolumes bool, manifest func(*v1alpha1.LockstepClu
 }
 
 func TestBackupOfEarlierClustersIsFound(t *testing.T) {
-	needPlugin(t, "test-e2e-backup")
+	needPlugin(t, "test-nodes")
 	store := storetest.S3(t, controlPlane)
 	c := newCluster(t, "git", func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Instances, lc.Spec.Config = 1, map[string]v1alpha1.DirectiveValue{"databases": "32"}

@@ -21,7 +21,7 @@ import (
 // These tests meet Kubernetes' own garbage collector, claim protection and quotas. test/control has more such cases.
 
 const (
-	leftoversTarget = "test-e2e-leftovers"
+	leftoversTarget = "test-nodes"
 	someKeys        = 1000
 )
 

@@ -115,7 +115,7 @@ func TestReplicasCutOff(t *testing.T) {
 }
 
 func TestPluginBringsLostWritesBack(t *testing.T) {
-	needPlugin(t, "test-e2e-plugin")
+	needPlugin(t, "test-nodes")
 	c := newCluster(t, "lost-writes", nil)
 	before := c.waitReady()
 	c.routeToReplicas("add", before)

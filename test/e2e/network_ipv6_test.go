@@ -18,9 +18,9 @@ import (
 func needIPv6(t *testing.T) {
 	t.Helper()
 	if os.Getenv("CLUSTER_IP_FAMILY") != "IPv6" {
-		t.Skip("needs a Kubernetes with IPv6 only: run make test-e2e-ipv6")
+		t.Skip("needs a Kubernetes with IPv6 only: run make test-networks")
 	}
-	needPlugin(t, "test-e2e-ipv6")
+	needPlugin(t, "test-networks")
 }
 
 // mustHaveOnlyIPv6 checks the addresses of all nodes, pods and services.

@@ -34,9 +34,9 @@ const operatorHealthPort = 8081
 func needEnforcedPolicies(t *testing.T) {
 	t.Helper()
 	if os.Getenv("CLUSTER_NETWORK_POLICIES") != "enforced" {
-		t.Skip("needs a Kubernetes that enforces them: run make test-e2e-network-policies")
+		t.Skip("needs a Kubernetes that enforces them: run make test-networks")
 	}
-	needPlugin(t, "test-e2e-network-policies")
+	needPlugin(t, "test-networks")
 }
 
 // advisedPolicies returns the examples of the section to which the production checklist links: a cluster's policy, and

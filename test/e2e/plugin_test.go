@@ -89,7 +89,7 @@ func (c *cluster) waitTrue(kind string) (is *metav1.Condition) {
 }
 
 func TestPluginOperatesACluster(t *testing.T) {
-	needPlugin(t, "test-e2e-plugin")
+	needPlugin(t, "test-nodes")
 	c := newCluster(t, "ops", func(lc *v1alpha1.LockstepCluster) { lc.Spec.TLS = &v1alpha1.TLSSpec{} })
 	c.succeeds("status ops", `ops-\d +ops-\d +[0-9a-f]{40} +\d+%`)
 	c.succeeds("status ops -o json", `"kind": "LockstepCluster"`)
@@ -166,7 +166,7 @@ func originNamed(name string) *v1alpha1.OriginSpec {
 }
 
 func TestPluginMovesData(t *testing.T) {
-	needPlugin(t, "test-e2e-plugin")
+	needPlugin(t, "test-nodes")
 	t.Chdir(t.TempDir())
 	c := newCluster(t, "east", func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Instances, lc.Spec.Config = 2, map[string]v1alpha1.DirectiveValue{"rdbcompression": "no"}

@@ -54,7 +54,7 @@ func partitionPod(c *cluster, pod *corev1.Pod) (time.Time, func()) {
 func faultsFor(t *testing.T) time.Duration {
 	t.Helper()
 	if os.Getenv(envFaultsFor) == "" {
-		t.Skip("takes half an hour: run make test-serializability")
+		t.Skip("takes ten minutes: run make test-serializability")
 	}
 	length, err := time.ParseDuration(os.Getenv(envFaultsFor))
 	if err != nil {

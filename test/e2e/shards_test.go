@@ -23,13 +23,13 @@ import (
 	"github.com/lockstep-db/lockstep/test/rig"
 )
 
-// envShards is set by make test-e2e-shards.
+// envShards is set by make test-nodes.
 const envShards = "LOCKSTEP_E2E_SHARDS"
 
 func skipWithoutShards(t *testing.T) {
 	t.Helper()
 	if os.Getenv(envShards) == "" {
-		t.Skip("takes several minutes: run make test-e2e-shards")
+		t.Skip("takes several minutes: run make test-nodes")
 	}
 }
 

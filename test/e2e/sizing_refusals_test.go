@@ -241,7 +241,7 @@ func TestGrownClusterIsUpgraded(t *testing.T) {
 	skipWithoutSizing(t)
 	image := os.Getenv("LOCKSTEP_UPGRADE_IMAGE")
 	if image == "" {
-		t.Skip("needs the operator of a release: run make test-e2e-sizing")
+		t.Skip("needs the operator of a release: run make test-grown-upgrade")
 	}
 	c := newCluster(t, "grown", asInTheREADME(t))
 	g := c.grower()

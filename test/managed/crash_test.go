@@ -156,7 +156,7 @@ func (w *worker) compare(server *servertest.Client) error {
 // they start. Each time what was answered is there and nothing else, offsets go on, and the replica
 // needs no full copy.
 //
-// "make crashes" does it thousands of times.
+// "make crashes" does it hundreds of times.
 func TestCrashesUnderLoad(t *testing.T) {
 	t.Logf("-crash-seed %d", *crashSeed)
 	r := rand.New(rand.NewPCG(*crashSeed, 3))

@@ -135,7 +135,7 @@ func TestMistakesInMovesAreCaught(t *testing.T) {
 	}
 	sources := plantedSources(t, plantings) // in every run, so that a change of the product cannot leave them behind
 	if !*plant {
-		t.Skip("run make simulate-shards")
+		t.Skip("run make simulate")
 	}
 	program, self := buildWith(t, sources), t.Name()
 	for _, m := range shardMistakes {

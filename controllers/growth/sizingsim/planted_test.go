@@ -132,7 +132,7 @@ func TestPlantedFaultsAreCaught(t *testing.T) {
 	}
 	sources := plantedSources(t) // in every run, so that a change of the product cannot leave the faults behind
 	if !*plant {
-		return // make simulate-sizing builds and runs them
+		return // make simulate builds and runs them
 	}
 	program, self := buildWith(t, sources), t.Name()
 	for _, f := range faults {
