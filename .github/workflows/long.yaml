@@ -22,12 +22,12 @@ jobs:
         - test-nodes
         - test-networks
         - test-robustness
+        - test-platforms
         - test-release
         - newest
         - test-tools
         - test-neighbours
         - test-buildah
-        - test-platforms
         - test-machines
         - test-on-docker
     runs-on: ubuntu-24.04

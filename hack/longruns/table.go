@@ -31,6 +31,7 @@ var table = []run{
 	{target: "test-nodes", minutes: 120, needs: needs(root, npm), settings: "FAULTS_FOR FAULT_SEED SOAK"},
 	{target: "test-networks", minutes: 20, needs: needs(root)},
 	{target: "test-robustness", minutes: 70, needs: needs(root), settings: "SEED RESULTS SIDE_BY_SIDE"},
+	{target: "test-platforms", minutes: 135, needs: needs(root), settings: "SEED RESULTS SIDE_BY_SIDE"},
 	{target: "test-release", minutes: 30, needs: needs(root), settings: "ARCHITECTURES"},
 
 	// These runs try the product with other projects.
@@ -45,10 +46,6 @@ var table = []run{
 		own: "hack/make/neighbours.mk hack/tools/prometheus-operator test/e2e/argocd_* test/e2e/prometheus_* test/e2e/trial_store_*",
 	},
 	{target: "test-buildah", minutes: 10, needs: needs(root), own: "Dockerfile hack/image"},
-	{
-		target: "test-platforms", minutes: 135, needs: needs(root), settings: "SEED RESULTS SIDE_BY_SIDE",
-		own: "test/e2e/robustness_cloud_* test/internal/robustness/plan.go hack/cluster/go.mod",
-	},
 	{
 		target: "test-machines", minutes: 100, needs: needs(root, amd64), settings: "POD_MIB LIMIT EMULATE WARM",
 		own: "test/cgroup2 test/stranger hack/lib/debian-root.sh hack/cluster/cluster hack/cluster/go.mod",

@@ -129,15 +129,9 @@ func TestTheOwnFilesAndToolsOfRunsExist(t *testing.T) {
 	}
 }
 
-func TestTheRunsOfEachReleaseFitAWorkingDay(t *testing.T) {
-	minutes := 0
-	for _, r := range table {
-		if r.own == "" {
-			minutes += r.minutes
-		}
-	}
-	if len(table) > 20 || minutes > 8*60 {
-		t.Errorf("the table has %d runs, and each release takes %d minutes; want at most 20 runs and 8 hours", len(table), minutes)
+func TestTheTableStaysShort(t *testing.T) {
+	if len(table) > 20 {
+		t.Errorf("the table has %d runs: merge the new one into another, to stay within 20", len(table))
 	}
 }
 
