@@ -178,7 +178,7 @@ func (p *peer) answerWith(onRequest func(*http.Request) (refuse bool)) {
 }
 
 func (p *peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set(instance.LevelHeader, strconv.Itoa(instance.Level))
+	w.Header().Set(instance.LevelHeader, instance.Level)
 	if r.URL.Path == instance.PathWatch {
 		p.watch(w, r)
 		return

@@ -56,8 +56,6 @@
 //	fleet/timerlag        whether the operator is short of CPU, which makes routine work wait longer
 //	closed_namespaces.go  a namespace that is gone does not hold up the others
 //
-// deprecated.go forwards the names of earlier releases.
-//
 // Who owns what: a cluster's memory belongs to its one reconcile, and each package has a
 // private part of it. The fleet owns the contacts with the instances, guarded by its
 // mutexes; the lease keeper owns its grants, guarded by its own.

@@ -103,6 +103,7 @@ func (h host) Observe() (decide.Observation, error) {
 	if err != nil {
 		return obs, err
 	}
+	obs.TooOld = decide.TooOld(h.Cluster, obs.Members)
 	if err := h.awaitTurn(h.ctx, &obs); err != nil {
 		return obs, err
 	}

@@ -67,8 +67,8 @@ type fakeInstance struct {
 	full    int64
 	partial int64
 
-	users        instance.UsersRequest // the last one
-	withoutUsers bool                  // its version does not know them
+	users   instance.UsersRequest // the last one
+	release string                // "0.6.0" or "0.7.0": it leaves out what that release did not send
 
 	dead    bool // its process has ended: the kernel refuses
 	frozen  bool // stopped: the kernel accepts, nobody answers
@@ -264,17 +264,21 @@ func (i *fakeInstance) status() *instance.Status {
 	offset, keys, rate := i.offset, i.keys, 0.0
 	st := &instance.Status{
 		Seq: i.seq, InstanceID: i.id, BootID: i.boot, Name: i.name, Version: "fake", ClusterUID: i.clusterUID,
-		TLS: i.shows != nil, Role: i.role, Epoch: i.epoch, RoleEpoch: i.roleEpoch, Writes: i.verdict(),
+		TLS: i.shows != nil, Role: i.role, Epoch: i.epoch, ObeyedEpoch: i.epoch, RoleEpoch: i.roleEpoch, Writes: i.verdict(),
 		History: i.history, Offset: &offset, Keys: &keys,
 		Window: instance.Window{FirstOffset: i.first, Bytes: max(0, i.offset+1-i.first), CapacityBytes: i.capacity, WriteBytesPerSecond: &rate},
 	}
 	st.CaughtUp = i.caughtUp
-	if !i.withoutUsers {
-		st.Users = &instance.UsersState{Version: i.users.Version, Open: len(i.users.Users) > 0 && i.users.Users[0].NoPassword}
-		for _, u := range i.users.Users {
-			if slices.Contains(u.Rules, "+nonsense") {
-				st.Users.Mistakes = append(st.Users.Mistakes, instance.UserMistake{User: u.Name, Message: "Unknown command"})
-			}
+	if i.release != "0.6.0" {
+		st.Disk = &instance.Disk{Verdict: instance.DiskWorking}
+	}
+	if st.Disk != nil && i.role == instance.RolePrimary && i.behind == nil {
+		st.Pacing = instance.Pacing{Supported: true, PerReplica: i.release == ""}
+	}
+	st.Users = &instance.UsersState{Version: i.users.Version, Open: len(i.users.Users) > 0 && i.users.Users[0].NoPassword}
+	for _, u := range i.users.Users {
+		if slices.Contains(u.Rules, "+nonsense") {
+			st.Users.Mistakes = append(st.Users.Mistakes, instance.UserMistake{User: u.Name, Message: "Unknown command"})
 		}
 	}
 	if i.noRoom {

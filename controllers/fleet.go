@@ -272,11 +272,6 @@ func (f *Fleet) Note(cluster types.NamespacedName, name string, change func(*dec
 	contacts{f, cluster}.Note(name, func(c *failover.Contact) { change(&c.View) })
 }
 
-// NoteFenceTried remembers that an instance is being fenced with the epoch.
-func (f *Fleet) NoteFenceTried(cluster types.NamespacedName, name string, epoch uint64) {
-	contacts{f, cluster}.Note(name, func(c *failover.Contact) { c.TryFence(epoch, f.now()) })
-}
-
 // contacts implements failover.Contacts.
 type contacts struct {
 	fleet   *Fleet

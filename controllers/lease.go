@@ -123,11 +123,6 @@ func (k *LeaseKeeper) Note(cluster types.NamespacedName, epoch uint64, heardAt t
 	return k.of(cluster).GrantFirst(epoch, heardAt, k.leadership.current(), k.leadership.now())
 }
 
-// MayChangeTerms reports whether no other operator can be leading. An operator that
-// was suspended while another took over may have fresh statuses of the primary, but
-// old decisions.
-func (k *LeaseKeeper) MayChangeTerms() bool { return k.leadership.MayGrant() }
-
 // of returns the record of a cluster's grants. The caller holds the mutex.
 func (k *LeaseKeeper) of(cluster types.NamespacedName) *keptLease {
 	if k.leases[cluster] == nil {

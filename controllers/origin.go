@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -46,9 +45,6 @@ func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
 	if decide.MovesIn(&p.Cluster.Status) {
 		o.Discard = p.Cluster.Spec.Bootstrap.DiscardHistory
 	} else {
-		if primary, _ := p.Obs.Member(p.Cluster.Status.Primary); primary.View.Status == nil || !primary.View.Status.KnowsStandby {
-			return nil, errors.New("spec.standby needs a newer server version: remove it until the instances are updated")
-		}
 		o.Standby = &instance.StandbyTerms{Discard: p.Cluster.Spec.Standby.DiscardHistory}
 	}
 	o.WithinMaxmemory = p.Cluster.Spec.Autoscaling != nil

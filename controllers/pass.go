@@ -96,6 +96,9 @@ func (p *pass) run(ctx context.Context) error {
 	}
 	_, routed := p.routes().Await()
 	settled = errors.Join(settled, routed)
+	if p.Obs.TooOld != "" {
+		return errors.Join(settled, p.leaveUntouched(ctx))
+	}
 	commanded := p.driver(ctx).Command()
 	if settled == nil {
 		p.schedule.EndChange(p.Key)
@@ -116,6 +119,16 @@ func (p *pass) run(ctx context.Context) error {
 	err := errors.Join(settled, commanded, kept)
 	p.noteFailure(err)
 	return errors.Join(err, p.report(ctx))
+}
+
+// leaveUntouched is the rest of a pass for a cluster with a server that is too old. The endpoints still follow the pods,
+// because the address of a pod that is gone may be given to another cluster's.
+func (p *pass) leaveUntouched(ctx context.Context) error {
+	p.schedule.EndChange(p.Key)
+	if p.stillDialing() || lacksVerdict(p.Obs) {
+		return nil
+	}
+	return errors.Join(p.routes().Sync(ctx), p.report(ctx))
 }
 
 // beginUpkeep reports whether to go on with the upkeep and the report. The readers' services wait with those: each change

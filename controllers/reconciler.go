@@ -265,9 +265,6 @@ func (r *Reconciler) feed(_ context.Context, queue workqueue.TypedRateLimitingIn
 
 func (r *Reconciler) trigger(cluster types.NamespacedName) { r.enqueue(cluster, schedule.Routine) }
 
-// ShortOfCPU reports whether the operator's timers have lately fired too late. It is safe for concurrent use.
-func (r *Reconciler) ShortOfCPU() bool { return r.lag.Starved() }
-
 // tick runs a few times a second, with the lag of its timer.
 func (r *Reconciler) tick(lag time.Duration) {
 	r.Metrics.timerLag(lag)

@@ -34,7 +34,7 @@ func (p *pass) again() time.Duration {
 	if wake := p.Decision.Wake; !wake.IsZero() && p.Decision.Step.Kind == decide.StepWait {
 		after = min(after, max(wake.Sub(now), time.Millisecond))
 	}
-	// No event ends an instance's turn to be evicted, and servers before 0.8.0 do not tell when each replica has caught up.
+	// No event ends an instance's turn to be evicted.
 	if p.Cluster.Status.EvictionsBlocked {
 		after = min(after, paced(lookSoon, p.lag.Starved()))
 	}

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -63,20 +62,13 @@ func (p *pass) storeSettings(ctx context.Context) error {
 	st.Backlog = decide.Backlog(p.Cluster, p.Obs, p.Now())
 	st.Size = p.objects.size.Size
 	p.warnOfSize()
-	if p.imageLacksAOF() {
-		st.ImageWithoutAOF = p.Cluster.Spec.Image
-	} else {
-		st.ImageWithoutAOF = ""
-	}
+	st.ImageWithoutAOF = ""
 	if equality.Semantic.DeepEqual(p.Cluster.Status, *st) {
 		return nil
 	}
 	was, wasSize := p.Cluster.Status.Backlog, p.Cluster.Status.Size
 	if !p.sizeIsStored() {
 		p.Decision.DeletePod = nil // the next reconcile decides on that, by the stored size
-	}
-	if st.ImageWithoutAOF != p.Cluster.Status.ImageWithoutAOF {
-		p.Decision.DeletePod = nil // it was decided by comparing with pods that this image cannot run
 	}
 	if err := p.status().Store(ctx, next); err != nil {
 		return err
@@ -88,23 +80,4 @@ func (p *pass) storeSettings(ctx context.Context) error {
 		p.Note("BacklogGrown", "SizeBacklog", "the backlog grows to %s for the present write rate", human.Bytes(now.DiskBytes+now.MemoryBytes))
 	}
 	return nil
-}
-
-// imageLacksAOF reports whether a pod shows that spec.image is the first release, whose server has no append-only
-// file: by the level of its API, or by its last words if it was started with one.
-func (p *pass) imageLacksAOF() bool {
-	lacks := desired.LacksAOF(p.Cluster)
-	for _, m := range p.Obs.Members {
-		if pod := p.Pods[m.Name]; pod == nil || desired.Server(pod).Image != p.Cluster.Spec.Image {
-			continue
-		}
-		server, _ := p.Fleet.Client(p.Key, m.Name)
-		if old, ok := server.(interface{ AtLevelZero() bool }); ok && old.AtLevelZero() || strings.Contains(m.Pod.Trouble, "appendonly is not supported") {
-			return true
-		}
-		if st := m.View.Status; st != nil && st.Users != nil {
-			lacks = false // the tag has moved on
-		}
-	}
-	return lacks
 }

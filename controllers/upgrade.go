@@ -38,6 +38,10 @@ func findFailedUpgrade(ctx context.Context, caches client.Reader) (key *types.Na
 // until it is the cluster's turn. A pod that needs repair does not wait: this operator may be the rollback that
 // cures it. But it does while a new pod of the holder does not start, even if that may not be the update's fault.
 func (p *pass) awaitTurn(ctx context.Context, obs *decide.Observation) error {
+	if obs.TooOld != "" { // its update never ends, and must not hold up the other clusters
+		p.schedule.EndUpgrade(p.Key)
+		return nil
+	}
 	upgrades := slices.ContainsFunc(obs.Members, func(m decide.Member) bool { return m.Wanted && m.Pod.Upgrade })
 	health := schedule.Health{Generation: p.Cluster.Generation, Failing: decide.UpdatedPodFails(p.Cluster, *obs, p.Now())}
 	if upgrades || upgradeFailed(p.Cluster) {

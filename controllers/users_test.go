@@ -207,7 +207,7 @@ func TestASecretThatSomebodyElseKeepsIsTakenAsItIs(t *testing.T) {
 	}
 }
 
-// becomeOld makes the cluster look as operators and servers without users have left it.
+// becomeOld makes the cluster look as an operator without users has left it.
 func (s *scene) becomeOld(forget bool) {
 	s.t.Helper()
 	s.operator.stop()
@@ -224,7 +224,7 @@ func (s *scene) becomeOld(forget bool) {
 		}
 		s.world.change(func() {
 			for _, i := range s.world.instances {
-				i.withoutUsers, i.users = true, instance.UsersRequest{}
+				i.users = instance.UsersRequest{}
 			}
 		})
 	}
@@ -249,25 +249,7 @@ func TestAClusterFromBeforePasswordsStaysOpenUntilItsOwnerClosesIt(t *testing.T)
 	s.becomeOld(true)
 	s.eventuallyCondition(v1alpha1.ConditionAccessClosed, metav1.ConditionFalse, v1alpha1.ReasonNeverClosed, "Secret demo-app", "spec.access")
 
-	// Its owner is faster than the update of the servers, which could not log in at a
-	// primary that wants passwords.
 	s.setAccess(v1alpha1.AccessClosed)
-	s.eventuallyCondition(v1alpha1.ConditionAccessClosed, metav1.ConditionFalse, v1alpha1.ReasonInstancesTooOld, "demo-1, demo-2, demo-3")
-	if c := s.get("demo"); c.Status.Access != v1alpha1.AccessOpen {
-		t.Errorf("it is %s while no instance knows passwords", c.Status.Access)
-	}
-	s.world.change(func() { s.world.instances[s.ipOf("demo-3")].withoutUsers = false })
-	s.eventually("the updated instance is open like the others", func() (bool, string) {
-		s.world.mu.Lock()
-		defer s.world.mu.Unlock()
-		users := s.world.instances[s.ipOf("demo-3")].users.Users
-		return len(users) == 1 && users[0].NoPassword, fmt.Sprint(users)
-	})
-	s.world.change(func() {
-		for _, i := range s.world.instances {
-			i.withoutUsers = false
-		}
-	})
 	s.eventuallyCondition(v1alpha1.ConditionAccessClosed, metav1.ConditionTrue, v1alpha1.ReasonPasswordRequired)
 	s.everybodyKnows("the password of the secret", accepts(string(s.secret("demo-app").Data["password"])), "default")
 }

@@ -127,7 +127,7 @@ func (s *Server) cmdReplConf(call *command.Call) {
 		if m := s.managed.machine; m != nil {
 			epoch, primary = m.RoleEpoch(), m.ActingPrimary()
 		}
-		call.Out.Simple(s.feedOf(c).IntroduceArchiverWithMemory(epoch, primary, s.eviction.Used()))
+		call.Out.Simple(s.feedOf(c).IntroduceArchiver(epoch, primary, s.eviction.Used()))
 	case len(words) == 2 && foldIs(words[0], "getack"):
 		if p := s.repl.primary; p != nil && c == p.c {
 			p.socket.batch.Asked(s.clock.Mono)

@@ -36,7 +36,7 @@ var replicationRules = []string{"+ping", "+replconf", "+psync", "+sync"}
 
 // toldUsers is what the operator has said about the users. The reactor owns it.
 type toldUsers struct {
-	known      bool // from the operator, or from the file; false: nobody can log in, or everybody
+	known      bool // from the operator, or from the file; false also without an operator
 	awaited    bool // nobody can log in until the operator has sent the users
 	version    string
 	mistakes   []instance.UserMistake
@@ -188,18 +188,6 @@ func (s *Server) expelUnauthenticated() {
 	}
 }
 
-// serveEverybody is for an operator that does not manage users: it will never say who may log in.
-func (s *Server) serveEverybody() {
-	u := &s.managed.users
-	if !u.awaited {
-		return
-	}
-	u.awaited = false
-	s.log.Warningf("The operator is of a version without users and passwords: everybody can log in")
-	s.replaceUsers(acl.New(s.commands, s.config.Databases, s.config.ACLPubSubDefault == "allchannels"))
-	s.statusChanged()
-}
-
 // usersState describes the users for the status.
 func (s *Server) usersState() *instance.UsersState {
 	u := &s.managed.users
@@ -209,8 +197,8 @@ func (s *Server) usersState() *instance.UsersState {
 // mayIntroduce returns why a connection may not speak for another instance that obeys an epoch;
 // "" when it may. Otherwise any client could fence a primary, or extend its lease.
 //
-// Instances of a version without users cannot log in. A cluster that anybody may use accepts
-// their introductions, but not an epoch that this instance has not heard of.
+// An instance that has not been told the password yet cannot log in. A cluster that anybody may use accepts
+// its introduction, but not an epoch that this instance has not heard of.
 func (s *Server) mayIntroduce(c *conn, epoch []byte) command.ReplyError {
 	if !s.managed.users.known || c.user.Name() == instance.ReplicationUser {
 		return ""

@@ -31,16 +31,8 @@ func TryLog(log *aof.Stored) (Trial, error) {
 	return tryLoad(func(s *Server, done func(error)) { s.loader.LoadAOF(log, true, done) })
 }
 
-// DigestLog loads a log like TryLog, and returns the DEBUG DIGEST of its data, expired keys included.
-func DigestLog(log *aof.Stored) (digest string, err error) {
-	err = withLog(log, func(s *Server) error {
-		digest = s.keyspaceDigest()
-		return nil
-	})
-	return digest, err
-}
-
-// CheckLog is DigestLog, and also takes part in each consistency check whose marker and sums are in the log.
+// CheckLog loads a log like TryLog, and returns the DEBUG DIGEST of its data, expired keys included.
+// It also takes part in each consistency check whose marker and sums are in the log.
 func CheckLog(log *aof.Stored) (digest string, checks []instance.CheckResult, err error) {
 	_, err = tryLoad(func(s *Server, done func(error)) {
 		replay := &replcheck.Replay{Keyspace: s.keyspace, Libraries: s.functions.Sources}

@@ -12,7 +12,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
-	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -35,12 +34,9 @@ type Client struct {
 	address string // fixed, host:port
 	dialer  net.Dialer
 	http    *http.Client
-	peer    peer
 	deltas  bool                    // see AcceptDeltas
 	reuses  bool                    // see ReuseStatuses
 	wrap    func(net.Conn) net.Conn // see WrapConnections; nil: they stay as they are
-	// leaseTurn holds a value while a LeaseRequest of level 0 is under way.
-	leaseTurn chan struct{}
 	// handshakes holds a value for each TLS handshake under way.
 	handshakes chan struct{}
 	// silentHandshakes counts the handshakes under way that the instance has not answered in time.
@@ -56,7 +52,7 @@ func NewClient(address string, config *tls.Config) *Client {
 // NewRenewingClient is NewClient for a client that may outlive its certificate. It calls present for each new
 // connection, from any goroutine.
 func NewRenewingClient(address string, present func() *tls.Config) *Client {
-	c := &Client{address: address, leaseTurn: make(chan struct{}, 1), handshakes: make(chan struct{}, handshakesAtOnce)}
+	c := &Client{address: address, handshakes: make(chan struct{}, handshakesAtOnce)}
 	c.http = &http.Client{Transport: &http.Transport{
 		DialTLSContext: func(ctx context.Context, _, addr string) (net.Conn, error) {
 			config := present().Clone()
@@ -116,71 +112,31 @@ func (c *Client) Status(ctx context.Context) (*Status, error) {
 
 // Fence sends a FenceRequest.
 func (c *Client) Fence(ctx context.Context, r FenceRequest) (*Status, error) {
-	if err := c.dropForLevelZero(ctx, &r.ClusterUID); err != nil {
-		return nil, err
-	}
 	return c.post(ctx, PathFence, r)
 }
 
 // Promote sends a PromoteRequest.
 func (c *Client) Promote(ctx context.Context, r PromoteRequest) (*Status, error) {
-	if r.Origin != nil {
-		if err := c.knowsOrigins(ctx); err != nil {
-			return nil, err
-		}
-	}
-	for _, field := range []*string{&r.ClusterUID, &r.Zone, &r.Ancestors} {
-		if err := c.dropForLevelZero(ctx, field); err != nil {
-			return nil, err
-		}
-	}
-	// Terms that ask for nothing are what a server of level 0 keeps anyway. It refuses any others, as it must.
-	if r.Sync != nil && r.Sync.Replicas == 0 && c.AtLevelZero() {
-		r.Sync = nil
-	}
-	if c.AtLevelZero() {
-		r.LastCopyMillis, r.PatienceMillis = 0, 0
-	}
 	return c.post(ctx, PathPromote, r)
 }
 
 // Follow sends a FollowRequest.
 func (c *Client) Follow(ctx context.Context, r FollowRequest) (*Status, error) {
-	if old, err := c.toLevelZero(ctx); err != nil {
-		return nil, err
-	} else if old {
-		r = r.levelZero()
-	}
 	return c.post(ctx, PathFollow, r)
 }
 
 // Lease sends a LeaseRequest.
 func (c *Client) Lease(ctx context.Context, r LeaseRequest) (*Status, error) {
-	if old, err := c.toLevelZero(ctx); err != nil {
-		return nil, err
-	} else if old {
-		return c.inTurn(ctx, func() LeaseRequest { return r.levelZero(c.peer.terms()) })
-	}
 	return c.post(ctx, PathLease, r)
 }
 
 // Terms sends a TermsRequest.
 func (c *Client) Terms(ctx context.Context, r TermsRequest) (*Status, error) {
-	if old, err := c.toLevelZero(ctx); err != nil {
-		return nil, err
-	} else if old {
-		return c.inTurn(ctx, r.levelZero)
-	}
 	return c.post(ctx, PathTerms, r)
 }
 
 // Handover sends a HandoverRequest.
 func (c *Client) Handover(ctx context.Context, r HandoverRequest) (*Status, error) {
-	if old, err := c.toLevelZero(ctx); err != nil {
-		return nil, err
-	} else if old {
-		r = r.levelZero()
-	}
 	return c.post(ctx, PathHandover, r)
 }
 
@@ -217,7 +173,6 @@ func (c *Client) Watch(ctx context.Context, silence time.Duration, each func(*St
 				return &TransportError{c.address, FailureProtocol, err}
 			}
 			last = status
-			c.peer.noteStatus(status)
 			if err := each(status); err != nil {
 				return err
 			}
@@ -251,7 +206,6 @@ func (c *Client) call(ctx context.Context, method, path string, request []byte) 
 	if err != nil {
 		return nil, &TransportError{c.address, FailureProtocol, err}
 	}
-	c.peer.noteStatus(status)
 	return status, nil
 }
 
@@ -268,10 +222,10 @@ func (c *Client) open(ctx context.Context, method, path string, request []byte) 
 	}
 	r.Close = path == PathWatch // the end of the connection is the end of the stream
 	if path == PathWatch && c.deltas {
-		r.Header.Set("Accept", DeltaStream)
-		r.Header.Add("Accept", DeltaStreamV3)
+		r.Header.Set("Accept", deltaStreamV2)
+		r.Header.Add("Accept", DeltaStream)
 	}
-	r.Header.Set(LevelHeader, strconv.Itoa(Level))
+	r.Header.Set(LevelHeader, Level)
 	if request != nil {
 		r.Header.Set("Content-Type", "application/json")
 	}
@@ -279,7 +233,6 @@ func (c *Client) open(ctx context.Context, method, path string, request []byte) 
 	if err != nil {
 		return nil, err
 	}
-	c.peer.answered(answer.Header)
 	if answer.StatusCode == http.StatusOK {
 		return answer.Body, nil
 	}
@@ -292,7 +245,6 @@ func (c *Client) open(ctx context.Context, method, path string, request []byte) 
 	if err := json.Unmarshal(text, refusal); err != nil || refusal.Code == "" {
 		return nil, fmt.Errorf("%s %s: %s: %.200q", method, path, answer.Status, text)
 	}
-	c.peer.noteStatus(refusal.Status)
 	return nil, refusal
 }
 

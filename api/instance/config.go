@@ -8,7 +8,7 @@ import (
 	"fmt"
 )
 
-// PathConfig takes a ConfigRequest by POST and returns a Status. Servers whose status has no Config do not serve it.
+// PathConfig takes a ConfigRequest by POST and returns a Status.
 const PathConfig = "/v1/config"
 
 // ConfigRequest replaces the configuration file that the process was started with, until it exits. The server
@@ -21,7 +21,6 @@ type ConfigRequest struct {
 	File      string `json:"file"`      // in the syntax of redis.conf
 	// ReachableMaxBytes is the maxmemory that autoscaling can still bring the instance to; 0 if its memory cannot grow
 	// now. A primary that is full below it delays writes for a bounded time, instead of refusing them or evicting keys.
-	// Servers before 0.6.0 ignore the field.
 	ReachableMaxBytes int64 `json:"reachableMaxBytes,omitempty"`
 }
 
@@ -53,16 +52,16 @@ type ConfigState struct {
 	PendingRestart []string `json:"pendingRestart,omitempty"`
 	// Drift are the directives that clients have changed with CONFIG SET, sorted by name.
 	Drift []Drift `json:"drift,omitempty"`
-	// ReachableMaxBytes is that of the last ConfigRequest, and 0 before the first. It is nil before 0.6.0.
-	ReachableMaxBytes *int64 `json:"reachableMaxBytes,omitempty"`
-	// KnowsKeyMetrics says that the server takes lockstep-key-groups and lockstep-watched-keys. Before 0.7.0 it would
-	// refuse a whole file that has one of them.
+	// ReachableMaxBytes is that of the last ConfigRequest, and 0 before the first. It is sent also when 0, because an
+	// operator of 0.8.0 would not otherwise correct it.
+	ReachableMaxBytes int64 `json:"reachableMaxBytes"`
+	// KnowsKeyMetrics is always true. Without it, an operator of 0.8.0 leaves the metrics of keys out.
 	KnowsKeyMetrics bool `json:"knowsKeyMetrics,omitempty"`
 }
 
-// Reflects reports whether the server has all of a request that it understands, so that the request need not be sent.
+// Reflects reports whether the server has all of a request, so that the request need not be sent.
 func (s *ConfigState) Reflects(r ConfigRequest) bool {
-	return s.Version == ConfigVersion(r.File) && (s.ReachableMaxBytes == nil || *s.ReachableMaxBytes == r.ReachableMaxBytes)
+	return s.Version == ConfigVersion(r.File) && s.ReachableMaxBytes == r.ReachableMaxBytes
 }
 
 // Drift is a directive whose running value is not the declared one. Secret values are hidden, and long ones cut.
@@ -74,11 +73,11 @@ type Drift struct {
 
 // Memory is how much the data set takes and may take, in bytes.
 type Memory struct {
-	UsedBytes   int64 `json:"usedBytes"`             // what counts against maxmemory; before 0.5.0, without the tables
+	UsedBytes   int64 `json:"usedBytes"`             // what counts against maxmemory
 	MaxBytes    int64 `json:"maxBytes"`              // maxmemory; 0: there is no limit
 	EvictedKeys int64 `json:"evictedKeys,omitempty"` // as in INFO stats
 	// ReplayBytes is about the most that the data takes while the AOF is loaded, which may still hold deleted keys.
-	// It is 0 without an AOF, and before 0.5.0.
+	// It is 0 without an AOF.
 	ReplayBytes int64 `json:"replayBytes,omitempty"`
 	// WritesDelayed says that the primary is full, and that writes wait for a higher maxmemory.
 	// See ConfigRequest.ReachableMaxBytes.

@@ -24,7 +24,7 @@ type Disk struct {
 	UnsyncedMillis int64 `json:"unsyncedMillis,omitempty"`
 }
 
-// DiskVerdict returns the verdict on the instance's disk. A server before 0.7.0 reports only failures.
+// DiskVerdict returns the verdict on the instance's disk. Without Disk, it goes by DiskError.
 func (s *Status) DiskVerdict() DiskVerdict {
 	switch {
 	case s.Disk != nil:

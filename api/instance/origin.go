@@ -18,10 +18,10 @@ type Origin struct {
 	Revision string `json:"revision"`
 	// Discard is a replication ID whose data an unrelated or rolled-back history of the Origin may replace.
 	Discard string `json:"discard,omitempty"`
-	// Standby is nil for a migration. Only a server with Status.KnowsStandby obeys it.
+	// Standby is nil for a migration.
 	Standby *StandbyTerms `json:"standby,omitempty"`
 	// WithinMaxmemory keeps the link down while the Origin has more data than maxmemory, which a follower would otherwise
-	// ignore until it is OOM-killed. Servers before 0.5.0 do not obey it.
+	// ignore until it is OOM-killed.
 	WithinMaxmemory bool `json:"withinMaxmemory,omitempty"`
 }
 
@@ -48,8 +48,7 @@ type OriginState struct {
 	Left bool `json:"left,omitempty"`
 	// Remark is what to know about the Origin after the cutover; empty before it.
 	Remark string `json:"remark,omitempty"`
-	// AwaitsLog: the log on disk does not have the origin's data yet, so a cutover would fail. Older
-	// servers do not report it.
+	// AwaitsLog: the log on disk does not have the origin's data yet, so a cutover would fail.
 	AwaitsLog bool `json:"awaitsLog,omitempty"`
 	// Refusal says why the Origin's full resync is refused; empty when it is not. See Origin.Discard.
 	Refusal string `json:"refusal,omitempty"`
@@ -92,10 +91,6 @@ type CutoverRequest struct {
 // MaxCutoverMillis is the longest that writers of an Origin may have to wait.
 const MaxCutoverMillis = 10_000
 
-// levelOrigin is the level from which servers know an Origin. Older ones would ignore it,
-// and take writes.
-const levelOrigin = 2
-
 // Validate says which field is out of range; nil when none is.
 func (r CutoverRequest) Validate() error {
 	if err := validRequest(r.Epoch, r.BootID, r.StatusSeq); err != nil {
@@ -115,17 +110,4 @@ func (r CutoverRequest) Validate() error {
 // Cutover sends a CutoverRequest.
 func (c *Client) Cutover(ctx context.Context, r CutoverRequest) (*Status, error) {
 	return c.post(ctx, PathCutover, r)
-}
-
-// knowsOrigins returns an error when the server is too old for a request with an Origin.
-func (c *Client) knowsOrigins(ctx context.Context) error {
-	if _, err := c.toLevelZero(ctx); err != nil {
-		return err
-	}
-	c.peer.mu.Lock()
-	defer c.peer.mu.Unlock()
-	if c.peer.level < levelOrigin {
-		return &Error{Code: CodeInvalidRequest, Message: "this instance's version cannot follow a server outside the cluster: set spec.image to a newer one"}
-	}
-	return nil
 }

@@ -1,11 +1,11 @@
 package instance
 
 // Pacing says whether a primary holds its writers back for replicas that lag. The zero value comes from instances that do not
-// write the stream, and from servers before 0.7.0.
+// write the stream, which includes a primary that follows an Origin.
 type Pacing struct {
 	// Supported: the server obeys HandoverRequest.CatchUp.
 	Supported bool `json:"supported,omitempty"`
-	// PerReplica: the server reports Replica.LagMillis, and obeys HandoverRequest.OnlyCatchUp. False before 0.8.0.
+	// PerReplica: the server reports Replica.LagMillis, and obeys HandoverRequest.OnlyCatchUp.
 	PerReplica bool `json:"perReplica,omitempty"`
 	// Successor is the instance ID of the replica that is catching up for a handover; empty when there is none.
 	Successor string `json:"successor,omitempty"`

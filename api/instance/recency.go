@@ -32,8 +32,7 @@ type Recency struct {
 	TailEndUnixMillis int64 `json:"tailEndUnixMillis,omitempty"`
 }
 
-// LastWriteOffset is the offset behind the instance's last write; nil when Offset is. For an older server, which
-// does not tell writes from heartbeats, it is Offset.
+// LastWriteOffset is the offset behind the instance's last write; nil when Offset is. Without Recency it is Offset.
 func (s *Status) LastWriteOffset() *int64 {
 	if s.Offset == nil || s.Recency == nil {
 		return s.Offset

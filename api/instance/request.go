@@ -34,8 +34,6 @@ const WatchInterval = 500 * time.Millisecond
 //     that change,
 //   - or it was made more than OrderLife ago.
 //
-// Operators of level 0 (see Level) name none, and the instance obeys them all the same.
-//
 // The other requests may arrive in any order. A LeaseRequest grants time from when
 // its status was made, and changes nothing else. A repeated FenceRequest or
 // PromoteRequest changes nothing. The next status shows what a late WindowRequest
@@ -91,10 +89,10 @@ type PromoteRequest struct {
 	// this position, as after the loss of all volumes. Servers without Status.Shard ignore it, and must not be elected.
 	SlotFloor int64 `json:"slotFloor,omitempty"`
 	// LastCopyMillis, unless 0, says that the primary's data ends with its pod, and how long after SIGTERM that pod is killed.
-	// The primary then blocks writes at the signal, and uses that time to hand its writes on. Servers before 0.8.0 ignore it.
+	// The primary then blocks writes at the signal, and uses that time to hand its writes on.
 	LastCopyMillis int64 `json:"lastCopyMillis,omitempty"`
 	// PatienceMillis is for how long after the promotion writes wait for a lease instead of being refused, up to
-	// MaxPatienceMillis. That ends when a majority has followed the primary. Servers before 0.8.0 ignore it.
+	// MaxPatienceMillis. That ends when a majority has followed the primary.
 	PatienceMillis int64 `json:"patienceMillis,omitempty"`
 }
 
@@ -131,12 +129,8 @@ type FollowRequest struct {
 	RepairAfter string `json:"repairAfter,omitempty"`
 	// RoutingDelayMillis is for how long a Service may still lead clients to an instance that it no longer lists. For so long a
 	// former primary proxies its clients, and a replica that gets SIGTERM serves its readers. Servers use at least
-	// LeastRoutingDelay, and those before 0.8.0 use only that.
+	// LeastRoutingDelay.
 	RoutingDelayMillis int64 `json:"routingDelayMillis,omitempty"`
-	// ResyncFull makes the replica take a full resynchronization, each time it is sent.
-	//
-	// Deprecated: a replica asks for one by itself when its data cannot be continued.
-	ResyncFull bool `json:"resyncFull,omitempty"`
 }
 
 // The range of FollowRequest.RoutingDelayMillis. The longest delay leaves a deleted pod half of its grace period.
@@ -165,15 +159,7 @@ type LeaseRequest struct {
 	Epoch     uint64 `json:"epoch"`
 	BootID    string `json:"bootID"` // whose StatusSeq is meant
 	StatusSeq uint64 `json:"statusSeq"`
-
-	// Members and LeaseMillis are for level 0 only, where they do what a TermsRequest does;
-	// StatusSeq may be 0 with them. Client sets them.
-	Members     int   `json:"members,omitempty"`
-	LeaseMillis int64 `json:"leaseMillis,omitempty"`
 }
-
-// SetsTerms reports whether the request also changes the lease's terms, as at level 0.
-func (r LeaseRequest) SetsTerms() bool { return r.Members != 0 || r.LeaseMillis != 0 }
 
 // TermsRequest: use other terms from now on, for the lease and for acknowledging writes. It
 // grants no time.
@@ -201,16 +187,14 @@ type HandoverRequest struct {
 	TargetInstanceID string `json:"targetInstanceID"`
 	TimeoutMillis    int64  `json:"timeoutMillis"` // 1 to 500
 	// CatchUp asks the primary not to pause for a target that lags by more than TimeoutMillis. The primary then slows its writers
-	// down for a few seconds, and answers CodeCatchingUp, after which the operator repeats the request. Servers without
-	// Pacing.Supported ignore the field.
+	// down for a few seconds, and answers CodeCatchingUp, after which the operator repeats the request.
 	CatchUp bool `json:"catchUp,omitempty"`
-	// OnlyCatchUp asks for the slowing alone: the primary keeps its role, and always answers CodeCatchingUp. Only servers with
-	// Pacing.PerReplica obey it.
+	// OnlyCatchUp asks for the slowing alone: the primary keeps its role, and always answers CodeCatchingUp.
 	OnlyCatchUp bool `json:"onlyCatchUp,omitempty"`
 	// LastCopyMillis is as in PromoteRequest. The primary's volume claim may have been deleted since the promotion.
 	LastCopyMillis int64 `json:"lastCopyMillis,omitempty"`
-	// PatienceMillis is for how long after the handover clients may wait for the successor, up to MaxPatienceMillis. Servers
-	// before 0.7.0, and all servers if the field is 0, let them wait for 2 s.
+	// PatienceMillis is for how long after the handover clients may wait for the successor, up to MaxPatienceMillis. With 0
+	// they wait for 2 s.
 	PatienceMillis int64 `json:"patienceMillis,omitempty"`
 }
 

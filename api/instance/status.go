@@ -102,8 +102,7 @@ type Status struct {
 	// ObeyedEpoch is the highest epoch that fences this instance: it takes nothing from
 	// a primary of a lower one and acknowledges nothing to it, so Offset does not grow
 	// by its writes. Until that epoch is on the disk it is above Epoch, and a process
-	// that ends in between forgets it. 0 before the first, and from servers that do not
-	// report it.
+	// that ends in between forgets it. 0 before the first.
 	ObeyedEpoch uint64 `json:"obeyedEpoch,omitempty"`
 	// RoleEpoch is the epoch in which the role was assigned; below Epoch, the
 	// instance is fenced.
@@ -115,7 +114,7 @@ type Status struct {
 	// DiskError is why the last attempt to write to the data directory failed; empty
 	// when it did not.
 	DiskError string `json:"diskError,omitempty"`
-	// Disk is nil from servers before 0.7.0. DiskError is also set while the disk hangs.
+	// Disk is the verdict on the data directory's disk. DiskError is also set while the disk hangs.
 	Disk *Disk `json:"disk,omitempty"`
 
 	// Stopping: the instance has been told to end. A primary serves on until another
@@ -128,7 +127,7 @@ type Status struct {
 	// produced, or that a replica has applied. nil while it is not known
 	// (loading, in the middle of a full resynchronization, after a Divergence).
 	Offset *int64 `json:"offset"`
-	// Recency is nil from servers that do not tell writes from heartbeats, and ignore SyncTerms.MaxLossMillis.
+	// Recency tells writes from heartbeats.
 	Recency *Recency `json:"recency,omitempty"`
 	// OwnFrom is the number of the first byte that this instance wrote itself as a primary
 	// and that no later primary has confirmed; 0 when there is none.
@@ -146,11 +145,11 @@ type Status struct {
 	// Origin is what a primary knows of the server outside the cluster that it follows, or
 	// has followed in this role; nil when there is none.
 	Origin *OriginState `json:"origin,omitempty"`
-	// Databases is how many databases the server has; 0 from a release before 0.6.0.
+	// Databases is how many databases the server has.
 	Databases int `json:"databases,omitempty"`
 	// HighestDatabase is the number of the last database that has keys.
 	HighestDatabase int `json:"highestDatabase,omitempty"`
-	// KnowsStandby: the server obeys Origin.Standby.
+	// KnowsStandby is always true. Without it, an operator of 0.8.0 refuses spec.standby.
 	KnowsStandby bool `json:"knowsStandby,omitempty"`
 	// LastAckAgeMillis is how long ago this instance last acknowledged new bytes to
 	// any primary, even one that it no longer follows; nil when it has not since it
@@ -174,28 +173,20 @@ type Status struct {
 	// AOF's files are whole, and so have all writes that SyncTerms keep.
 	FilesIntact bool `json:"filesIntact,omitempty"`
 
-	// Users is nil from servers that do not know users of a cluster: they serve everybody.
-	Users *UsersState `json:"users,omitempty"`
-
-	// Config and Memory are nil from servers that take no ConfigRequest.
+	// The next six are nil from a server that no operator manages.
+	Users  *UsersState  `json:"users,omitempty"`
 	Config *ConfigState `json:"config,omitempty"`
 	Memory *Memory      `json:"memory,omitempty"`
-
-	// Shard is nil from servers that cannot be part of a shard.
-	Shard *ShardState `json:"shard,omitempty"`
-
-	// Check is nil from servers that take no part in consistency checks.
-	Check *CheckState `json:"check,omitempty"`
-	// Copy is nil from servers that keep no CopyRecord, and set no data aside.
-	Copy *CopyState `json:"copy,omitempty"`
+	Shard  *ShardState  `json:"shard,omitempty"`
+	Check  *CheckState  `json:"check,omitempty"`
+	Copy   *CopyState   `json:"copy,omitempty"`
 
 	Replicas []Replica `json:"replicas,omitempty"`
 	// SlowLinks are the replicas that fall behind, or whose full resync waits because they would.
 	SlowLinks []SlowLink `json:"slowLinks,omitempty"`
 	// Pacing says whether writers wait for those replicas.
 	Pacing Pacing `json:"pacing,omitzero"`
-	// Sync is what holds for acknowledging writes; nil unless the role is primary, and from
-	// servers that do not know SyncTerms.
+	// Sync is what holds for acknowledging writes; nil unless the role is primary.
 	Sync  *Sync  `json:"sync,omitempty"`
 	Lease *Lease `json:"lease,omitempty"` // nil unless the role is primary
 
@@ -205,15 +196,14 @@ type Status struct {
 	ReactorStallMillis int64 `json:"reactorStallMillis"`
 
 	Keys *int64 `json:"keys,omitempty"` // in all databases; an estimate while loading
-	// Libraries is the number of function libraries, which are data as keys are; 0 from servers
-	// that do not report it.
+	// Libraries is the number of function libraries, which are data as keys are.
 	Libraries int `json:"libraries,omitempty"`
 	// SavedTail names the file in the data directory with the writes of this
 	// instance that its new primary did not have, since it was last promoted or
 	// joined; nil when there was nothing to save.
 	SavedTail *SavedTail `json:"savedTail,omitempty"`
 	// TailBytes is how long those writes are in the stream, saved or not: the oldest may have
-	// left the window. 0 when there are none, and from servers that do not report it.
+	// left the window. 0 when there are none.
 	TailBytes int64 `json:"tailBytes,omitempty"`
 }
 
@@ -342,7 +332,7 @@ type Lease struct {
 	// Members is the number of instances whose majority keeps the lease.
 	Members int `json:"members"`
 	// Sustained: all other members acknowledge in time, so the primary needs no LeaseRequest. When that ends, it
-	// sends a status while about half of the lease is left. False from servers that do not report it.
+	// sends a status while about half of the lease is left.
 	Sustained bool `json:"sustained,omitempty"`
 }
 

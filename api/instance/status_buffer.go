@@ -71,9 +71,8 @@ func moveTo[T any](place *T, field **T) {
 	}
 }
 
-// withNumbers is Set, after which next replaces each number that changes all the time. v3 adds the numbers
-// that DeltaStreamV3 has beyond those of DeltaStream.
-func (b *StatusBuffer) withNumbers(from *Status, v3 bool, next func(int64) int64) *Status {
+// withNumbers is Set, after which next replaces each number that changes all the time.
+func (b *StatusBuffer) withNumbers(from *Status, next func(int64) int64) *Status {
 	set := func(numbers ...*int64) {
 		for _, n := range numbers {
 			if n != nil {
@@ -98,14 +97,12 @@ func (b *StatusBuffer) withNumbers(from *Status, v3 bool, next func(int64) int64
 	}
 	if u := st.Upstream; u != nil {
 		set(u.LastIOMillis)
-	}
-	if u := st.Upstream; u != nil && v3 {
 		set(u.DownMillis, u.RetryMillis) // these change during a failover, when CPU matters most
 	}
 	if m := st.Memory; m != nil {
 		set(&m.UsedBytes)
 	}
-	if r := st.Recency; r != nil && v3 {
+	if r := st.Recency; r != nil {
 		set(&r.LastWriteOffset, &r.LastWriteUnixMillis, &r.StreamUnixMillis)
 		set(&r.ReplicatedOffset, &r.UnreplicatedMillis, &r.StaleBelowOffset)
 	}

@@ -10,21 +10,17 @@ import (
 )
 
 // Most lines of a watch stream differ from the one before only in offsets, ages and sizes. A watcher that accepts
-// DeltaStream gets those as deltas: a plus sign, then in base64 a varint for each number that withNumbers visits, which
+// DeltaStream gets those as deltas: an asterisk, then in base64 a varint for each number that withNumbers visits, which
 // says by how much it has grown. The watcher rebuilds the exact status, so no decision depends on the encoding.
 
 // DeltaStream is the media type of a watch stream with deltas. A change to withNumbers needs a new one. A new field of
 // Status does not: a status in which it changes is sent whole.
-const DeltaStream = "application/vnd.lockstep.status-deltas.v2"
+const DeltaStream = "application/vnd.lockstep.status-deltas.v3"
 
-// DeltaStreamV3 is DeltaStream with the numbers that release 0.6.0 has added. A watcher names it in a second Accept header,
-// which earlier servers ignore. Its deltas begin with an asterisk, so each line says which of the two it is.
-const DeltaStreamV3 = "application/vnd.lockstep.status-deltas.v3"
+// deltaStreamV2 is a format that nobody reads. A server of 0.8.0 sends DeltaStream only if the first Accept header names this one.
+const deltaStreamV2 = "application/vnd.lockstep.status-deltas.v2"
 
-const (
-	deltaMark   = '+'
-	deltaMarkV3 = '*'
-)
+const deltaMark = '*'
 
 var errBadDelta = errors.New("decode status: the delta does not fit the status before it")
 
@@ -32,8 +28,6 @@ var errBadDelta = errors.New("decode status: the delta does not fit the status b
 type StreamEncoder struct {
 	// Deltas says that the watcher accepts DeltaStream.
 	Deltas bool
-	// V3 says that the watcher accepts DeltaStreamV3 too.
-	V3 bool
 
 	shape        *Status          // the last one with all its numbers zero
 	shapes       *[2]StatusBuffer // for that, and the next
@@ -45,11 +39,7 @@ type StreamEncoder struct {
 // the status, so the caller must not change it.
 func (e *StreamEncoder) Line(st *Status) ([]byte, error) {
 	if e.Deltas && e.pack(st) {
-		mark := byte(deltaMark)
-		if e.V3 {
-			mark = deltaMarkV3
-		}
-		e.line = append(base64.RawStdEncoding.AppendEncode(append(e.line[:0], mark), e.packed), '\n')
+		e.line = append(base64.RawStdEncoding.AppendEncode(append(e.line[:0], deltaMark), e.packed), '\n')
 		return e.line, nil
 	}
 	line, err := json.Marshal(st)
@@ -70,7 +60,7 @@ func (e *StreamEncoder) pack(st *Status) bool {
 	if last == &free.status {
 		free = &e.shapes[1]
 	}
-	e.shape = free.withNumbers(st, e.V3, func(n int64) int64 {
+	e.shape = free.withNumbers(st, func(n int64) int64 {
 		if i == len(e.numbers) {
 			e.numbers = append(e.numbers, 0)
 		}
@@ -85,7 +75,7 @@ func (e *StreamEncoder) pack(st *Status) bool {
 // decodeLine returns the status that follows last, which is nil at the start of a stream. The two may share memory.
 // The result of a delta is in the buffer, which may hold last.
 func decodeLine(into *StatusBuffer, last *Status, line []byte) (*Status, error) {
-	if len(line) == 0 || (line[0] != deltaMark && line[0] != deltaMarkV3) {
+	if len(line) == 0 || line[0] != deltaMark {
 		return decodeStatus(line)
 	}
 	var room [128]byte
@@ -94,7 +84,7 @@ func decodeLine(into *StatusBuffer, last *Status, line []byte) (*Status, error) 
 		return nil, errBadDelta
 	}
 	fits := true
-	st := into.withNumbers(last, line[0] == deltaMarkV3, func(old int64) int64 {
+	st := into.withNumbers(last, func(old int64) int64 {
 		growth, size := binary.Varint(packed)
 		fits, packed = fits && size > 0, packed[max(size, 0):]
 		return old + growth

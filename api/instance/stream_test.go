@@ -58,11 +58,7 @@ func asJSON(t *testing.T, st *Status) []byte {
 }
 
 func TestAWatcherRebuildsEveryStatusExactly(t *testing.T) {
-	rebuildEveryStatus(t, StreamEncoder{Deltas: true}, deltaMark)
-	rebuildEveryStatus(t, StreamEncoder{Deltas: true, V3: true}, deltaMarkV3)
-}
-
-func rebuildEveryStatus(t *testing.T, e StreamEncoder, mark byte) {
+	e := StreamEncoder{Deltas: true}
 	const lines = 5000
 	r := rand.New(rand.NewPCG(1, 2))
 	before, deltas := []byte("{}"), 0
@@ -77,7 +73,7 @@ func rebuildEveryStatus(t *testing.T, e StreamEncoder, mark byte) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if line[0] == mark {
+		if line[0] == deltaMark {
 			deltas++
 		}
 		got, err := decodeLine(&StatusBuffer{}, last, bytes.TrimSpace(line))
@@ -106,13 +102,14 @@ func TestOnlyAWatcherThatAsksGetsDeltas(t *testing.T) {
 func everyNumber() *Status {
 	return &Status{
 		Offset: new(int64), LastAckAgeMillis: new(int64), Keys: new(int64), Window: Window{WriteBytesPerSecond: new(float64), Disk: &DiskWindow{}},
-		Log: &Log{}, Volume: &Volume{}, Upstream: &Upstream{LastIOMillis: new(int64)}, Memory: &Memory{}, Sync: &Sync{}, Lease: &Lease{},
+		Log: &Log{}, Volume: &Volume{}, Memory: &Memory{}, Recency: &Recency{}, Sync: &Sync{}, Lease: &Lease{},
+		Upstream: &Upstream{LastIOMillis: new(int64), DownMillis: new(int64), RetryMillis: new(int64)},
 		Replicas: []Replica{{AckedOffset: new(int64), SyncedOffset: new(int64), LastAckAgeMillis: new(int64)}},
 	}
 }
 
 // countingDelta adds 1 to the first number of everyNumber, 2 to the second, and so on.
-const countingDelta = "+AgQGCAoMDhASFBYYGhweICIkJigqLC4w"
+const countingDelta = "*AgQGCAoMDhASFBYYGhweICIkJigqLC4wMjQ2ODo8PkA"
 
 // Operators and servers of different releases rely on the order.
 func TestTheOrderOfNumbersInADeltaIsFixed(t *testing.T) {
@@ -124,7 +121,10 @@ func TestTheOrderOfNumbersInADeltaIsFixed(t *testing.T) {
 	for i, n := range []int64{
 		int64(st.Seq), *st.Offset, *st.LastAckAgeMillis, *st.Keys, st.ReactorStallMillis, w.FirstOffset, w.Bytes, int64(math.Float64bits(*w.WriteBytesPerSecond)),
 		w.Disk.FirstOffset, w.Disk.Bytes, w.Disk.CapacityBytes, st.Log.WrittenOffset, st.Log.SyncedOffset, st.Log.HeartbeatBytes, st.Volume.FreeBytes, st.Volume.NextSnapshotBytes,
-		*st.Upstream.LastIOMillis, st.Memory.UsedBytes, st.Sync.HeldOffset, st.Lease.RemainingMillis, r.SentOffset, *r.AckedOffset, *r.SyncedOffset, *r.LastAckAgeMillis,
+		*st.Upstream.LastIOMillis, *st.Upstream.DownMillis, *st.Upstream.RetryMillis, st.Memory.UsedBytes,
+		st.Recency.LastWriteOffset, st.Recency.LastWriteUnixMillis, st.Recency.StreamUnixMillis,
+		st.Recency.ReplicatedOffset, st.Recency.UnreplicatedMillis, st.Recency.StaleBelowOffset,
+		st.Sync.HeldOffset, st.Lease.RemainingMillis, r.SentOffset, *r.AckedOffset, *r.SyncedOffset, *r.LastAckAgeMillis,
 	} {
 		if n != int64(i+1) {
 			t.Errorf("number %d has moved to place %d", i+1, n)
@@ -133,7 +133,9 @@ func TestTheOrderOfNumbersInADeltaIsFixed(t *testing.T) {
 }
 
 func TestADeltaThatDoesNotFitIsRefused(t *testing.T) {
-	for line, last := range map[string]*Status{countingDelta: nil, countingDelta[:9]: everyNumber(), countingDelta + "AAAA": everyNumber(), "+?": {}, "+": {}} {
+	for line, last := range map[string]*Status{
+		countingDelta: nil, countingDelta[:9]: everyNumber(), countingDelta + "AAAA": everyNumber(), "*?": {}, "*": {},
+	} {
 		if _, err := decodeLine(&StatusBuffer{}, last, []byte(line)); err == nil {
 			t.Errorf("%q is accepted", line)
 		}
@@ -142,7 +144,6 @@ func TestADeltaThatDoesNotFitIsRefused(t *testing.T) {
 
 func FuzzDecodeLine(f *testing.F) {
 	f.Add([]byte(countingDelta))
-	f.Add([]byte("*" + countingDelta[1:]))
 	f.Fuzz(func(t *testing.T, line []byte) {
 		last := everyNumber()
 		if st, err := decodeLine(&StatusBuffer{}, last, line); (st == nil) == (err == nil) || !reflect.DeepEqual(last, everyNumber()) {
@@ -167,11 +168,11 @@ func TestADeltaIsDecodedInPlaceWithoutAnAllocation(t *testing.T) {
 
 // Whole statuses of disconnected replicas took a quarter of a throttled operator's CPU during failovers.
 func TestADisconnectedReplicaSendsDeltas(t *testing.T) {
-	encoder := StreamEncoder{Deltas: true, V3: true}
+	encoder := StreamEncoder{Deltas: true}
 	var last *Status
 	for i := range int64(3) {
 		line, err := encoder.Line(&Status{Upstream: &Upstream{State: LinkConnecting, DownMillis: new(400 * i), RetryMillis: new(50 - i)}})
-		if err != nil || (i > 0 && line[0] != deltaMarkV3) {
+		if err != nil || (i > 0 && line[0] != deltaMark) {
 			t.Fatalf("line %d is %q, error %v", i, line, err)
 		}
 		last, err = decodeLine(&StatusBuffer{}, last, bytes.TrimSpace(line))

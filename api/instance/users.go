@@ -19,10 +19,6 @@ const ShardUser = "lockstep-shard"
 // give neither.
 const DefaultUser = "default"
 
-// levelUsers is the level from which operators say who may log in. An instance that an
-// older operator commands serves everybody, as instances did then.
-const levelUsers = 2
-
 // UsersRequest: from now on these are the users, and there are no others. They are stored,
 // so that a restart knows them. Clients stay connected unless their user is gone, or they
 // came in without a password and the default user needs one now.
@@ -107,7 +103,3 @@ func (r UsersRequest) Validate() error {
 func (c *Client) Users(ctx context.Context, r UsersRequest) (*Status, error) {
 	return c.post(ctx, PathUsers, r)
 }
-
-// SaysWhoMayLogIn reports whether an operator whose requests carry this LevelHeader sends
-// UsersRequests.
-func SaysWhoMayLogIn(levelHeader string) bool { return parseLevel(levelHeader) >= levelUsers }

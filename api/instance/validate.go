@@ -74,7 +74,7 @@ func (r FollowRequest) Validate() error {
 	if err := validClusterUID(r.ClusterUID); err != nil {
 		return err
 	}
-	if err := validOrder(r.Epoch, r.BootID, r.StatusSeq); err != nil {
+	if err := validRequest(r.Epoch, r.BootID, r.StatusSeq); err != nil {
 		return err
 	}
 	if err := r.Primary.validate("primary"); err != nil {
@@ -93,15 +93,6 @@ func (r FollowRequest) Validate() error {
 
 // Validate returns which field is out of range; nil when none is.
 func (r LeaseRequest) Validate() error {
-	if !r.SetsTerms() {
-		return validRequest(r.Epoch, r.BootID, r.StatusSeq)
-	}
-	if err := validTerms(r.Members, r.LeaseMillis); err != nil {
-		return err
-	}
-	if r.StatusSeq == 0 {
-		return validEpoch(r.Epoch)
-	}
 	return validRequest(r.Epoch, r.BootID, r.StatusSeq)
 }
 
@@ -142,7 +133,7 @@ func (t *SyncTerms) validate() error {
 
 // Validate says which field is out of range; nil when none is.
 func (r HandoverRequest) Validate() error {
-	if err := validOrder(r.Epoch, r.BootID, r.StatusSeq); err != nil {
+	if err := validRequest(r.Epoch, r.BootID, r.StatusSeq); err != nil {
 		return err
 	}
 	if !validID(r.TargetInstanceID) {
@@ -190,15 +181,6 @@ func validEpoch(epoch uint64) error {
 		return fmt.Errorf("epoch 0: want 1 or more")
 	}
 	return nil
-}
-
-// validOrder checks an epoch, and the status on which an order was decided. Operators of
-// level 0 name none.
-func validOrder(epoch uint64, bootID string, seq uint64) error {
-	if bootID == "" && seq == 0 {
-		return validEpoch(epoch)
-	}
-	return validRequest(epoch, bootID, seq)
 }
 
 // validRequest checks an epoch and a status, which must be named.

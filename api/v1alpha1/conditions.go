@@ -173,11 +173,13 @@ const (
 	ReasonHoldsData         = "VolumesHoldData"
 	ReasonCredentialMissing = "CredentialMissing"
 
+	// Stalled, and each condition that the operator does not check for that reason
+	ReasonInstancesTooOld = "InstancesTooOld"
+
 	// AccessClosed
 	ReasonPasswordRequired = "PasswordRequired"
 	ReasonOpen             = "Open"
 	ReasonNeverClosed      = "NeverClosed"
-	ReasonInstancesTooOld  = "InstancesTooOld"
 	ReasonAccessUnknown    = "AccessUnknown"
 
 	// UsersReady

@@ -28,7 +28,6 @@ const (
 	ReasonCheckGivenUp          = "CheckGivenUp"
 	ReasonCheckOverdue          = "CheckOverdue"
 	ReasonChecksDisabled        = "ChecksDisabled"
-	ReasonChecksUnsupported     = "ChecksUnsupported"
 	ReasonNoChecksFromOrigin    = "NoChecksFromOrigin"
 	ReasonSingleInstance        = "SingleInstance"
 )

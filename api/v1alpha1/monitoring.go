@@ -18,5 +18,3 @@ type WatchedKey struct {
 	Database int32 `json:"database,omitempty"`
 }
 
-// AsksForKeyMetrics reports whether keyGroups or keys is set.
-func (m MonitoringSpec) AsksForKeyMetrics() bool { return len(m.KeyGroups) > 0 || len(m.Keys) > 0 }

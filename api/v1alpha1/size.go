@@ -124,12 +124,11 @@ const ConditionCanGrow = "CanGrow"
 // Reasons of the conditions about a cluster's size.
 const (
 	// CanGrow; also VolumesCannotGrow, Paused and SpecInvalid
-	ReasonInstanceMissing = "InstanceMissing"
-	ReasonBelowCeiling    = "BelowCeiling"
-	ReasonGrowing         = "Growing"
-	ReasonAtCeiling       = "AtCeiling"
-	ReasonNodeFull        = "NodeFull"
-	ReasonResizeRefused   = "ResizeRefused"
+	ReasonBelowCeiling  = "BelowCeiling"
+	ReasonGrowing       = "Growing"
+	ReasonAtCeiling     = "AtCeiling"
+	ReasonNodeFull      = "NodeFull"
+	ReasonResizeRefused = "ResizeRefused"
 
 	// ConfigApplied, Ready, Stalled
 	ReasonAwaitsBaseBackup = "AwaitsBaseBackup"

@@ -171,8 +171,7 @@ type LockstepClusterStatus struct {
 	// +optional
 	Hibernated bool `json:"hibernated,omitempty"`
 
-	// imageWithoutAOF is an image whose server was found to have no append-only file.
-	// Instances that run it keep snapshots instead. Operator state.
+	// imageWithoutAOF is no longer set, and has no effect.
 	// +optional
 	ImageWithoutAOF string `json:"imageWithoutAOF,omitempty"`
 

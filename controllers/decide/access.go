@@ -1,9 +1,9 @@
 package decide
 
 import (
+	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -29,7 +29,7 @@ type Users struct {
 // because its programs have none. A cluster that has never had an election has no programs yet. A
 // default in the CRD could not tell the two apart, since the API server sets defaults in old
 // objects as well.
-func Access(c *v1alpha1.LockstepCluster, obs Observation, kept v1alpha1.AccessMode, now time.Time) v1alpha1.AccessMode {
+func Access(c *v1alpha1.LockstepCluster, kept v1alpha1.AccessMode) v1alpha1.AccessMode {
 	present := c.Status.Access
 	switch {
 	case present != "":
@@ -40,26 +40,17 @@ func Access(c *v1alpha1.LockstepCluster, obs Observation, kept v1alpha1.AccessMo
 	default:
 		present = v1alpha1.AccessOpen
 	}
-	asked := c.Spec.Access
-	if asked == "" || (asked == v1alpha1.AccessClosed && present == v1alpha1.AccessOpen && len(newFacts(c, obs, now).withoutUsers()) > 0) {
-		return present
-	}
-	return asked
+	return cmp.Or(c.Spec.Access, present)
 }
 
 func (rp report) accessClosed() metav1.Condition {
 	const kind = v1alpha1.ConditionAccessClosed
 	secret := desired.AppSecretName(rp.cluster.Name)
-	old := strings.Join(rp.facts.withoutUsers(), ", ")
 	switch {
-	case rp.status.Access == "":
+	case rp.status.Access == "", rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessClosed:
 		c := condition(kind, false, v1alpha1.ReasonAccessUnknown, "the operator has not decided yet whether clients need a password")
 		c.Status = metav1.ConditionUnknown
 		return c
-	case rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessClosed,
-		rp.status.Access == v1alpha1.AccessClosed && old != "":
-		return condition(kind, false, v1alpha1.ReasonInstancesTooOld, "%s: this version of the server has no passwords, "+
-			"and lets everybody in; set spec.image to a newer version, or remove the field", old)
 	case rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessOpen:
 		return condition(kind, false, v1alpha1.ReasonOpen, "spec.access is Open: everybody who reaches port %d may read and write everything", desired.ClientPort)
 	case rp.status.Access == v1alpha1.AccessOpen:

@@ -72,6 +72,7 @@ func TestTheFirstElectionDoesNotCompareEpochsOfTwoClusters(t *testing.T) {
 			belongTo(obs, tt.uid, "a", "a")
 			st := obs.Members[0].View.Status
 			st.Epoch, st.History.ReplicationID, st.Offset = 40, tt.history, &tt.offset
+			st.ObeyedEpoch = st.Epoch
 			if step := Decide(c, obs, testNow).Step; step.Why != tt.why {
 				t.Errorf("got %s %s (%s), want %q", step.Kind, step.Why, step.Message, tt.why)
 			}
@@ -85,7 +86,7 @@ func TestTheFirstElectionLeavesNoVolumeToTheEarlierCluster(t *testing.T) {
 	belongTo(obs, "a", "a", "a")
 	c = Elected(c, Decide(c, obs, testNow).Step, obs, testNow)
 	for _, m := range obs.Members {
-		m.View.Status.Epoch = 2
+		m.View.Status.Epoch, m.View.Status.ObeyedEpoch = 2, 2
 	}
 	belongTo(obs, "new", "new")
 	if step := Decide(c, obs, testNow).Step; step.Kind != StepFence || !slices.Equal(step.Names, []string{"demo-3"}) {
@@ -104,7 +105,7 @@ func TestAVolumeOfACloneProvesNoLaterPrimary(t *testing.T) {
 	belongTo(obs, "a", "a", "clone")
 	startsAgain(&obs.Members[2])
 	st := obs.Members[2].View.Status
-	st.Epoch, st.Offset = 2, ptr(int64(90_000))
+	st.Epoch, st.ObeyedEpoch, st.Offset = 2, 2, ptr(int64(90_000))
 	st.History = instance.History{ReplicationID: "N", SecondReplicationID: "H", SecondValidThrough: 900}
 	if step := carryOut(t, c, obs); step.Choice == nil || step.Choice.Name != "demo-2" {
 		t.Errorf("got %+v with %+v, want demo-2", step, step.Choice)

@@ -102,7 +102,7 @@ func (ds dataSource) holdsOwnData(m Member) bool {
 		return false
 	}
 	if ds.facts.firstElection() {
-		return ds.leftByEarlierCluster(m) && st.Copy != nil // the restore of an older image cannot compare
+		return ds.leftByEarlierCluster(m)
 	}
 	_, known := ds.sharedOffset(st.History.ReplicationID, *st.Offset)
 	markedAsOwn := st.ClusterUID != "" && st.ClusterUID == string(ds.cluster.UID)
@@ -117,7 +117,7 @@ func (ds dataSource) mayHoldOwnData(m Member) bool {
 		return true
 	}
 	st, end := m.View.Status, ds.obs.Archive.Position
-	canBeCompared := st != nil && st.Offset != nil && st.Copy != nil
+	canBeCompared := st != nil && st.Offset != nil
 	_, statusIsCurrent := ds.sharedOffset(end.ID, end.Offset)
 	if !canBeCompared || statusIsCurrent || ds.facts.firstElection() {
 		return false

@@ -287,6 +287,7 @@ func TestARecreatedClusterPrefersItsArchiveToAStaleVolume(t *testing.T) {
 	s.startWith(2, "H", 600)
 	first := s.startWith(0, "copy", 800)
 	first.View.Status.Epoch, first.Pod.Seed.Result = 0, &control.Result{Outcome: control.Restored, Position: control.Position{ID: "H", Offset: 800}}
+	first.View.Status.ObeyedEpoch = first.View.Status.Epoch
 	if step := s.decide().Step; step.Kind != StepElect || step.Target != "demo-1" {
 		t.Errorf("the step is %+v", step)
 	}

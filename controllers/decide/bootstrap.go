@@ -26,8 +26,6 @@ const (
 type Bootstrap struct {
 	Outcome BootstrapOutcome
 	Name    string // the one to promote; of Empty and Data
-	// Deprecated: Message is empty. Step.Message says why a bootstrap waits.
-	Message string
 
 	reason waitReason // of Waiting and Diverged
 }

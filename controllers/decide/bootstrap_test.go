@@ -14,12 +14,14 @@ func TestBootstrap(t *testing.T) {
 	fresh := func(ordinal int) Member {
 		return with(heardMember(ordinal, 0), func(m *Member) {
 			m.View.Status.Role, m.View.Status.Epoch, m.View.Status.RoleEpoch = instance.RoleUnassigned, 0, 0
+			m.View.Status.ObeyedEpoch = m.View.Status.Epoch
 			m.View.Status.History.ReplicationID = "fresh-" + m.Name
 		})
 	}
 	data := func(ordinal int, history string, offset int64, epoch uint64) Member {
 		return with(heardMember(ordinal, offset), func(m *Member) {
 			m.View.Status.Role, m.View.Status.Epoch, m.View.Status.RoleEpoch = instance.RoleUnassigned, epoch, 0
+			m.View.Status.ObeyedEpoch = m.View.Status.Epoch
 			m.View.Status.History.ReplicationID = history
 		})
 	}
@@ -67,6 +69,7 @@ func TestBootstrap(t *testing.T) {
 func TestDataFromOutsideIsNeverMadeToLookOutdated(t *testing.T) {
 	backup := func(st *instance.Status) {
 		st.Epoch, st.RoleEpoch, st.Role, st.Upstream = 0, 0, instance.RoleUnassigned, nil
+		st.ObeyedEpoch = st.Epoch
 		st.History = instance.History{ReplicationID: "backup"}
 	}
 	for _, tt := range []struct {
@@ -141,6 +144,7 @@ func TestABackupIsNotUndoneByTheVolumesOfItsCluster(t *testing.T) {
 		for i, v := range tt.volumes {
 			st := obs.Members[i].View.Status
 			st.Role, st.Epoch, st.RoleEpoch, st.Upstream, st.Offset = instance.RoleUnassigned, v.epoch, 0, nil, ptr(v.offset)
+			st.ObeyedEpoch = st.Epoch
 		}
 		step := Decide(c, obs, testNow).Step
 		if tt.inWay == "" && step.Kind != StepElect || tt.inWay != "" && (step.Why != WhyHoldsData || !strings.Contains(step.Message, "of "+tt.inWay+" ")) {
@@ -156,6 +160,7 @@ func TestABackupLeadsWhenNothingElseIsLeft(t *testing.T) {
 		startsAgain(m)
 		st := m.View.Status
 		st.InstanceID, st.Epoch, st.History = "new-"+m.Name, 0, instance.History{ReplicationID: history}
+		st.ObeyedEpoch = st.Epoch
 		st.Offset, st.Keys = ptr(keys), ptr(keys)
 	}
 	for _, tt := range []struct {

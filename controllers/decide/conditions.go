@@ -90,6 +90,9 @@ func (rp report) conditions(d Decision, problems []Problem, verdict stall.Verdic
 		conditions = append(conditions, rp.drainable(held[0]))
 	}
 	conditions = append(conditions, rp.readyCondition(d, conditions), rp.reconciling(conditions, verdict))
+	if rp.obs.TooOld != "" {
+		return tooOldConditions(conditions, rp.obs.TooOld)
+	}
 	return conditions
 }
 
@@ -402,7 +405,7 @@ func (rp report) rollingUpdate() metav1.Condition {
 	}
 	if rp.election.onlyPrimaryOutdated() && rp.facts.primaryActs() && rp.election.bestTarget() == "" && rp.replicasLagUnpaced() {
 		return condition(kind, true, v1alpha1.ReasonUpdateWaiting,
-			"pods to replace: %s; waiting for a replica to catch up, because a server before 0.7.0 cannot throttle its writers for that: "+
+			"pods to replace: %s; waiting for a replica to catch up, because the primary cannot throttle the writers of its source: "+
 				"write less for a moment, or give the replicas more bandwidth", rp.status.Primary)
 	}
 	if rp.election.onlyPrimaryOutdated() && rp.election.addressMayBeCached() {

@@ -13,7 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/human"
 )
 
-// configOf returns what an instance reports about its directives; zero when the instance is unreachable, or too old to report that.
+// configOf returns what an instance reports about its directives; zero when the instance is unreachable.
 func (rp report) configOf(m Member) instance.ConfigState {
 	if !m.heard() || m.View.Status.Config == nil {
 		return instance.ConfigState{}
@@ -46,16 +46,13 @@ func (rp report) configApplied() metav1.Condition {
 	if obstacle := rp.obs.Size.Obstacle; obstacle.Reason != "" {
 		return condition(kind, false, obstacle.Reason, "%s", obstacle.Message)
 	}
-	var pending, drift, tooOld []string
+	var pending, drift []string
 	reason := v1alpha1.ReasonConfigDrift
 	for _, m := range rp.obs.Members {
 		// The backlog follows the write rate, and a burst of writes must not make a cluster unready.
 		changesInPlace := m.Pod.Resizing || (m.Pod.Reconfiguring && !m.Pod.SizesBacklog)
 		if m.Wanted && changesInPlace && m.heard() {
 			pending = append(pending, m.Name)
-		}
-		if rp.cluster.Spec.Monitoring.AsksForKeyMetrics() && m.Wanted && m.heard() && !rp.configOf(m).KnowsKeyMetrics {
-			tooOld = append(tooOld, m.Name)
 		}
 		for _, d := range rp.configOf(m).Drift {
 			drift = append(drift, fmt.Sprintf("%s has %s %q instead of %q", m.Name, d.Name, d.Running, d.Declared))
@@ -69,9 +66,6 @@ func (rp report) configApplied() metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonConfigPending, "directives or resources are being changed without a restart on %s", strings.Join(pending, ", "))
 	case len(drift) > 0:
 		return condition(kind, false, reason, "a CONFIG SET lasts only until that server restarts, so put the change into spec.config or undo it: %s", strings.Join(drift, "; "))
-	case len(tooOld) > 0:
-		return condition(kind, false, v1alpha1.ReasonInstancesTooOld, "monitoring.keyGroups and monitoring.keys need Lockstep 0.7.0, "+
-			"and are left out on %s: update spec.image, or remove those fields", strings.Join(tooOld, ", "))
 	}
 	return condition(kind, true, v1alpha1.ReasonConfigInForce, "no instance reports a directive that differs from the spec")
 }
@@ -106,13 +100,9 @@ func (rp report) memoryBounded() metav1.Condition {
 			continue
 		}
 		data, backlog, _ := desired.MemoryShares(rp.cluster, limit)
-		_, stated := rp.cluster.Spec.Config["maxmemory"]
 		switch {
 		case m.Pod.Resizing || m.Pod.Reconfiguring || m.Pod.Outdated:
 			// The limit or maxmemory is about to change, so a mismatch would only be temporary.
-		case st.Memory == nil && !stated && rp.cluster.Spec.Resources.Limits.Memory().IsZero():
-			return condition(kind, false, v1alpha1.ReasonMaxmemoryTooHigh,
-				"%s has a memory limit of %s, but its server is too old to derive maxmemory from that limit, and can be OOM-killed: set spec.resources.limits.memory", m.Name, human.Bytes(limit))
 		case st.Memory != nil && (st.Memory.MaxBytes == 0 || st.Memory.MaxBytes > max(data, limit-backlog-v1alpha1.ServerMemory)):
 			return condition(kind, false, v1alpha1.ReasonMaxmemoryTooHigh,
 				"maxmemory of %s (%s) is too high for the memory limit of %s, so all instances can be OOM-killed together: leave maxmemory to the operator, which sets %s, or raise spec.resources.limits.memory",

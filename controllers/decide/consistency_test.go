@@ -104,7 +104,7 @@ func TestAnElectionWithAnExcludedReplica(t *testing.T) {
 			for i := range obs.Members {
 				v := &obs.Members[i].View
 				if v.FenceTriedAt = testNow; v.Heard(testNow, time.Second) {
-					v.Status.Epoch = 2
+					v.Status.Epoch, v.Status.ObeyedEpoch = 2, 2
 				}
 			}
 			switch step := Decide(c, obs, testNow).Step; {
@@ -135,7 +135,9 @@ func TestAFullResyncComesOnlyFromRightData(t *testing.T) {
 	}
 
 	c, obs = large(v1alpha1.RepairExcluded)
-	obs.Members[2] = with(heardMember(3, 0), func(m *Member) { m.View.Status.Epoch, m.View.Status.History.ReplicationID = 1, "other" })
+	obs.Members[2] = with(heardMember(3, 0), func(m *Member) {
+		m.View.Status.Epoch, m.View.Status.ObeyedEpoch, m.View.Status.History.ReplicationID = 1, 1, "other"
+	})
 	if f := Decide(c, obs, testNow).Follow; len(f) != 1 || !f[0].Full || f[0].Request.Source != nil {
 		t.Errorf("a new replica is told %+v, want a copy from the primary", f)
 	}

@@ -115,6 +115,10 @@ type Answer struct {
 // now. It is a pure function.
 func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decision {
 	rp := newReport(c, obs, now)
+	if obs.TooOld != "" {
+		// Without the operator's grants, a primary that loses its replicas would stop taking writes.
+		return Decision{Step: Step{Kind: StepNone, Why: WhyTooOld, Message: obs.TooOld}, Lease: rp.upkeep.leaseAssignment()}
+	}
 	d := Decision{Step: rp.words.explained(rp.election.nextStep())}
 	d.Wake = d.Step.Until
 	if d.Step.Acts() {
@@ -142,7 +146,7 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 // suggests that it could need the operator's grants for its lease.
 // An instance whose verdict is pending suggests nothing.
 func MayWait(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) bool {
-	if c.Status.Phase != v1alpha1.PhaseHealthy {
+	if c.Status.Phase != v1alpha1.PhaseHealthy || obs.TooOld != "" {
 		return false // its instances may be well while an update is half done, or a service leads to the wrong one
 	}
 	for _, request := range []string{

@@ -26,6 +26,7 @@ func wellCluster() (*v1alpha1.LockstepCluster, Observation) {
 	primary := with(heardMember(1, 900), func(m *Member) {
 		st := m.View.Status
 		st.Role, st.Epoch, st.RoleEpoch, st.Writes = instance.RolePrimary, 1, 1, instance.WritesAllowed
+		st.ObeyedEpoch = st.Epoch
 		st.Lease = &instance.Lease{DurationMillis: testLease, RemainingMillis: testLease, Members: 3}
 		st.Window = instance.Window{FirstOffset: 1, Bytes: 900, CapacityBytes: 64 << 20}
 	})
@@ -36,7 +37,7 @@ func wellCluster() (*v1alpha1.LockstepCluster, Observation) {
 func follower(ordinal int) Member {
 	return with(heardMember(ordinal, 900), func(m *Member) {
 		st := m.View.Status
-		st.Epoch, st.RoleEpoch, st.Writes = 1, 1, instance.WritesReplica
+		st.Epoch, st.ObeyedEpoch, st.RoleEpoch, st.Writes = 1, 1, 1, instance.WritesReplica
 		st.Window.CapacityBytes = 64 << 20
 		st.Upstream = &instance.Upstream{Address: "10.0.0.1:6379", State: instance.LinkConnected, LastIOMillis: ptr(int64(10))}
 		m.View.Followed = &instance.FollowRequest{Epoch: 1, Primary: instance.Endpoint{Host: "10.0.0.1", Port: 6379}, LeaseMillis: testLease}
@@ -259,7 +260,7 @@ func TestNextStep(t *testing.T) {
 			o.Members[2].View.Status.LastAckAgeMillis = ptr(int64(900))
 		}, StepElect, ""},
 		{"an instance of a higher epoch needs a higher one still", func(_ *v1alpha1.LockstepCluster, o *Observation) {
-			o.Members[2].View.Status.Epoch = 7
+			o.Members[2].View.Status.Epoch, o.Members[2].View.Status.ObeyedEpoch = 7, 7
 		}, StepElect, ""},
 		{"in an election everybody is told first", func(c *v1alpha1.LockstepCluster, o *Observation) { electing(c) }, StepFence, ""},
 		{"an election goes on when enough are fenced and the lease is over", func(c *v1alpha1.LockstepCluster, o *Observation) {
@@ -338,6 +339,7 @@ func TestNextStep(t *testing.T) {
 			fencedIn2(o)
 			lost(o)
 			o.Members[2].View.Status.Epoch, o.Members[2].View.FenceTriedAt = 1, ago(10*time.Millisecond)
+			o.Members[2].View.Status.ObeyedEpoch = o.Members[2].View.Status.Epoch
 		}, StepWait, WhyNoMajority},
 		{"a committed primary that has not heard of it is told", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			promoting(c)
@@ -436,7 +438,7 @@ func promoting(c *v1alpha1.LockstepCluster) {
 func fencedIn2(o *Observation) {
 	o.Members[0].View.FenceTriedAt = ago(10 * time.Millisecond)
 	for i := range o.Members[1:] {
-		o.Members[i+1].View.Status.Epoch = 2
+		o.Members[i+1].View.Status.Epoch, o.Members[i+1].View.Status.ObeyedEpoch = 2, 2
 		o.Members[i+1].View.Status.Writes = instance.WritesFenced
 	}
 }
@@ -449,6 +451,7 @@ func oneHasMore(c *v1alpha1.LockstepCluster, o *Observation) {
 	c.Status.Failover.StartedAt, c.Status.Failover.FromEnded = metav1.NewMicroTime(ago(300*time.Millisecond)), string(EndedKernel)
 	slow := &o.Members[2]
 	slow.View.Status.Epoch, slow.View.Status.Offset, slow.View.FenceTriedAt = 1, ptr(int64(905)), ago(10*time.Millisecond)
+	slow.View.Status.ObeyedEpoch = slow.View.Status.Epoch
 }
 
 // busyOneHasMore is the same two seconds later: demo-3 has stored the epoch, and its reactor has not come to it.
@@ -465,6 +468,7 @@ func busyTarget(c *v1alpha1.LockstepCluster, o *Observation) {
 	f := c.Status.Failover
 	f.Reason, f.Target, f.FromEnded, f.StartedAt = v1alpha1.FailoverSwitchover, "demo-3", string(EndedRole), metav1.NewMicroTime(ago(2*time.Second))
 	o.Members[0].View.Status.Epoch, o.Members[0].View.Status.Writes = 2, instance.WritesFenced
+	o.Members[0].View.Status.ObeyedEpoch = o.Members[0].View.Status.Epoch
 	o.Members[2].View.Status.ObeyedEpoch = 1
 }
 
@@ -596,7 +600,7 @@ func TestWhoCanNotStoreTheEpochDoesNotLead(t *testing.T) {
 		m := &obs.Members[i]
 		m.View.FenceTriedAt = ago(10 * time.Millisecond)
 		if m.View.Status.ObeyedEpoch = 3; i == 2 {
-			m.View.Status.Epoch = 3
+			m.View.Status.Epoch, m.View.Status.ObeyedEpoch = 3, 3
 		}
 	}
 	obs.Members[0].View.Status.ObeyedEpoch = 0
@@ -967,7 +971,7 @@ func TestAPersonMayNameThePrimaryThatCameBackEmpty(t *testing.T) {
 			}
 			if step.Kind == StepElect {
 				c = Elected(c, step, o, testNow)
-				v.Status.Epoch = step.Epoch
+				v.Status.Epoch, v.Status.ObeyedEpoch = step.Epoch, step.Epoch
 				if step = Decide(c, o, testNow).Step; step.Kind != StepCommit || step.Choice.Name != "demo-1" {
 					t.Errorf("the election goes on with %s, %s: %s", step.Kind, step.Why, step.Message)
 				}

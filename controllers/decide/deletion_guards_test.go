@@ -60,6 +60,7 @@ func TestANewStorageClassTakesAVolumeOnlyWhileTheOtherCopiesSuffice(t *testing.T
 	obstacles["the volume holds data from outside the cluster"] = func(s setting) {
 		st := s.Members[1].View.Status
 		st.Role, st.Epoch, st.RoleEpoch, st.Upstream = instance.RoleUnassigned, 0, 0, nil
+		st.ObeyedEpoch = st.Epoch
 		st.History, st.Keys = instance.History{ReplicationID: "X"}, ptr(int64(5))
 	}
 	mustKeepPodAfterEach(t, "demo-2", func() setting {

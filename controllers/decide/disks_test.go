@@ -78,7 +78,9 @@ func TestHowLongACommittedPrimaryMayTakeToStoreTheEpoch(t *testing.T) {
 	}{
 		{"a second has passed", func(*v1alpha1.FailoverProgress, []Member) {}, StepElect},
 		{"less has", func(f *v1alpha1.FailoverProgress, _ []Member) { *f.Steps.CommittedMillis += 500 }, StepPromote},
-		{"the other one is as slow", func(_ *v1alpha1.FailoverProgress, m []Member) { m[2].View.Status.Epoch = 1 }, StepPromote},
+		{"the other one is as slow", func(_ *v1alpha1.FailoverProgress, m []Member) {
+			m[2].View.Status.Epoch, m[2].View.Status.ObeyedEpoch = 1, 1
+		}, StepPromote},
 		{"the other one lacks a write", func(_ *v1alpha1.FailoverProgress, m []Member) { *m[2].View.Status.Offset = 850 }, StepPromote},
 		{"a person has named it", func(f *v1alpha1.FailoverProgress, _ []Member) { f.Reason = v1alpha1.FailoverSwitchover }, StepPromote},
 		{"a person has named it, and it hangs", func(f *v1alpha1.FailoverProgress, m []Member) {

@@ -12,6 +12,7 @@
 // docs/internals/dropping-data.md lists every way, with its guard and its tests.
 //
 //	terms.go            the words that recur in this package
+//	too_old.go          whether a server is too old for any decision
 //
 // # facts: what is the case
 //

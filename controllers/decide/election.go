@@ -79,7 +79,6 @@ const (
 	standingBlocked  Standing = "Blocked"  // it is the old primary, which is replaced because it could accept no write
 
 	StandingBelowFloor Standing = "BelowFloor" // it lacks a record of the shard's ledger on which the set has relied
-	StandingNoSlots    Standing = "NoSlots"    // the cluster is a shard, and its server is too old for that
 )
 
 // Eligible reports whether an instance of this standing may become the primary.
@@ -226,11 +225,7 @@ func Stalled(s *instance.Status, silence time.Duration) bool {
 // durable: only a new process forgets it, and the promotion names the process that was
 // chosen.
 func Obeys(s *instance.Status, epoch uint64) bool {
-	obeyed := s.ObeyedEpoch
-	if obeyed == 0 {
-		obeyed = s.Epoch
-	}
-	return obeyed >= epoch && s.RoleEpoch < epoch
+	return s.ObeyedEpoch >= epoch && s.RoleEpoch < epoch
 }
 
 // fencedAt reports whether an instance will never again acknowledge anything to a primary

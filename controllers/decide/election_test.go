@@ -24,7 +24,7 @@ func heardMember(ordinal int, offset int64) Member {
 		View: View{
 			Status: &instance.Status{
 				InstanceID: "id-" + name, BootID: "boot-" + name, Name: name,
-				Role: instance.RoleReplica, Epoch: 2, RoleEpoch: 1, Writes: instance.WritesFenced,
+				Role: instance.RoleReplica, Epoch: 2, ObeyedEpoch: 2, RoleEpoch: 1, Writes: instance.WritesFenced,
 				History: instance.History{ReplicationID: "H", SecondValidThrough: -1},
 				Offset:  &offset, Keys: ptr(offset),
 				LastAckAgeMillis: ptr(int64(700)),
@@ -70,7 +70,9 @@ func TestStanding(t *testing.T) {
 		{"one that is silent cannot be promoted", with(heardMember(2, 9), func(m *Member) { m.View.HeardAt = ago(time.Second) }), StandingUnheard},
 		{"one whose stream broke after it was heard cannot either", with(heardMember(2, 9), func(m *Member) { m.View.LostAt = testNow }), StandingUnheard},
 		{"one that was never heard cannot either", Member{Name: "demo-2"}, StandingUnheard},
-		{"one that might still follow the old primary is not compared", with(heardMember(2, 9), func(m *Member) { m.View.Status.Epoch = 1 }), StandingUnfenced},
+		{"one that might still follow the old primary is not compared", with(heardMember(2, 9), func(m *Member) {
+			m.View.Status.Epoch, m.View.Status.ObeyedEpoch = 1, 1
+		}), StandingUnfenced},
 		{"one that obeys is compared before its epoch is on the disk", with(heardMember(2, 9), func(m *Member) {
 			m.View.Status.Epoch, m.View.Status.ObeyedEpoch = 1, 2
 		}), StandingSame},
@@ -161,6 +163,7 @@ func TestWhenOnlyAHumanMayAcceptTheLossNobodyElseIsChosen(t *testing.T) {
 func silentPrimary() Member {
 	return with(heardMember(1, 900), func(m *Member) {
 		m.View.Status.Role, m.View.Status.Epoch, m.View.Status.Writes = instance.RolePrimary, 1, instance.WritesAllowed
+		m.View.Status.ObeyedEpoch = m.View.Status.Epoch
 		m.View.HeardAt, m.View.LostAt, m.View.Failure = ago(1500*time.Millisecond), ago(500*time.Millisecond), instance.FailureSilence
 	})
 }
@@ -181,7 +184,7 @@ func replacedByAnother(old Member) Member {
 }
 
 func unfenced(ordinal int) Member {
-	return with(heardMember(ordinal, 900), func(m *Member) { m.View.Status.Epoch = 1 })
+	return with(heardMember(ordinal, 900), func(m *Member) { m.View.Status.Epoch, m.View.Status.ObeyedEpoch = 1, 1 })
 }
 
 func TestRevocation(t *testing.T) {
@@ -234,7 +237,9 @@ func TestRevocation(t *testing.T) {
 				m.View.Status.LastAckAgeMillis, m.View.BootHeardAt = nil, ago(200*time.Millisecond)
 			})}, 3, Self{}, true, nil, ago(200 * time.Millisecond).Add(lease), ""},
 		{"an old primary that is fenced itself has no lease",
-			[]Member{with(silentPrimary(), func(m *Member) { m.View.Status.Epoch = 2 }), unfenced(2), unfenced(3)}, 3, Self{GrantedFrom: testNow}, true, nil, time.Time{}, ""},
+			[]Member{with(silentPrimary(), func(m *Member) {
+				m.View.Status.Epoch, m.View.Status.ObeyedEpoch = 2, 2
+			}), unfenced(2), unfenced(3)}, 3, Self{GrantedFrom: testNow}, true, nil, time.Time{}, ""},
 		{"an old primary whose process has ended has no lease",
 			[]Member{with(silentPrimary(), func(m *Member) { m.View.Status.BootID = "another" }), unfenced(2), unfenced(3)}, 3, Self{GrantedFrom: testNow}, true, nil, time.Time{}, EndedNewBoot},
 		{"an instance that is not a voter and has never run acknowledges nothing",

@@ -7,20 +7,7 @@ import (
 
 // The facts about single instances.
 
-// withoutUsers returns the instances whose servers predate the support for ACL users, by each instance's last status. Such a server
-// accepts every client, and cannot log in at a primary that requires a password.
-func (fs facts) withoutUsers() []string {
-	var old []string
-	for _, m := range fs.obs.Members {
-		if st := m.View.Status; st != nil && st.Users == nil {
-			old = append(old, m.Name)
-		}
-	}
-	return old
-}
-
-// usersOf is what an instance knows of the users; nil when the instance is unreachable, or its server
-// predates users.
+// usersOf is what an instance knows of the users; nil when the instance is unreachable.
 func (fs facts) usersOf(m Member) *instance.UsersState {
 	if !m.heard() {
 		return nil
@@ -43,7 +30,7 @@ func (fs facts) wanted() []string {
 func (fs facts) canTakeOver(m Member) bool { return fs.canSucceed(m) && *fs.lagOf(m) <= catchUp }
 
 // canCatchUp reports whether an instance can be the target of a planned move: it can take over, or the primary can slow its
-// writers down until it can.
+// writers down until it can. A primary that follows an origin has no writers to slow.
 func (fs facts) canCatchUp(m Member) bool {
 	return fs.canTakeOver(m) || (fs.canSucceed(m) && fs.primary.View.Status.Pacing.Supported)
 }

@@ -266,7 +266,7 @@ func (el election) chooseSuccessor(ballot Ballot, r Revocation) Step {
 // over, and more, come first, because up to the takeover they have the cluster's
 // data.
 func (el election) bootstrapInstead(all []Candidate, members []Member, epoch uint64) Bootstrap {
-	heldBack := []Standing{StandingNotChosen, StandingStopping, StandingNoSlots, standingExcluded, standingBlocked}
+	heldBack := []Standing{StandingNotChosen, StandingStopping, standingExcluded, standingBlocked}
 	diverged := map[string]bool{}
 	for _, c := range all {
 		if c.Standing.Eligible() || slices.Contains(heldBack, c.Standing) {
@@ -303,9 +303,6 @@ func (el election) awaitCandidate(b Bootstrap, all []Candidate) Step {
 func (el election) commit(name string, standing Standing, proof Ended) Step {
 	m, _ := el.obs.Member(name)
 	st := m.View.Status
-	if unfitForFloor(st, el.cluster.SlotFloor()) == StandingNoSlots { // a bootstrap asks for no standing
-		return Step{Kind: StepWait, Why: WhyNoCandidate, reason: waitCannotBeShard{name}}
-	}
 	choice := &Choice{
 		Name: name, InstanceID: st.InstanceID, BootID: st.BootID,
 		History: st.History.ReplicationID, Standing: standing, Proof: proof,

@@ -14,13 +14,11 @@ import (
 
 // unfitForFloor returns the standing of an instance that a floor rules out; empty if the instance is fit, or there is no floor.
 func unfitForFloor(st *instance.Status, floor int64) Standing {
-	switch {
-	case floor == 0:
-		return ""
-	case st.Shard == nil:
-		return StandingNoSlots
-	case floor == instance.FloorUnassigned:
-		return "" // no instance reaches this floor, so no instance is worth waiting for
+	if floor == 0 || floor == instance.FloorUnassigned {
+		return "" // no instance reaches FloorUnassigned, so no instance is worth waiting for
+	}
+	if st.Shard == nil {
+		return StandingBelowFloor
 	}
 	if ledger, err := slots.ParseLedger(st.Shard.Ledger); err != nil || int64(ledger.Position()) < floor {
 		return StandingBelowFloor
@@ -28,12 +26,9 @@ func unfitForFloor(st *instance.Status, floor int64) Standing {
 	return ""
 }
 
-// withAnyLedger returns the ballot without the floor, so that an instance with any ledger can win. A server that cannot be a shard
-// is still ruled out.
+// withAnyLedger returns the ballot without the floor, so that an instance with any ledger can win.
 func (b Ballot) withAnyLedger() Ballot {
-	if b.SlotFloor != 0 {
-		b.SlotFloor = instance.FloorUnassigned
-	}
+	b.SlotFloor = 0
 	return b
 }
 

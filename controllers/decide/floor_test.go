@@ -41,10 +41,6 @@ func TestWhoSucceedsThePrimaryOfAShard(t *testing.T) {
 			volumeIsLost(m)
 			m[2].View.Status.Shard.Ledger, m[2].View.Status.History.ReplicationID = tookLedger, "G"
 		}, "demo-3 leads"},
-		{"never a server that knows no slots", func(_ *cluster, m []Member) {
-			volumeIsLost(m)
-			m[1].View.Status.Shard, m[2].View.Status.Shard = nil, nil
-		}, "cannot be a shard"},
 	} {
 		c, obs := shardWithLaggingReplicas()
 		lost(&obs)

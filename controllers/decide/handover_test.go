@@ -147,6 +147,7 @@ func TestAPrimaryThatHasSavedMoreThanAnybodyHoldsIsWaitedFor(t *testing.T) {
 	}
 	back := *obs.Members[0].View.Status
 	back.BootID, back.Role, back.RoleEpoch, back.Epoch, back.Stopping = "new", instance.RoleUnassigned, 0, 2, false
+	back.ObeyedEpoch = back.Epoch
 	obs.Members[0].View.Status, obs.Members[0].View.HeardAt, obs.Members[0].View.LostAt = &back, testNow, time.Time{}
 	if d := Decide(c, obs, testNow); d.Step.Kind != StepCommit || d.Step.Choice.Name != "demo-1" {
 		t.Errorf("when it is back: %s %s (%s)", d.Step.Kind, d.Step.Why, d.Step.Message)

@@ -22,7 +22,7 @@ func (ds dataSource) mayBeLastResort(m Member) bool {
 		return false
 	}
 	st := m.View.Status
-	canLead := !st.Stopping && !cannotStore(st) && !diskIsDown(st) && unfitForFloor(st, ds.cluster.SlotFloor()) != StandingNoSlots
+	canLead := !st.Stopping && !cannotStore(st) && !diskIsDown(st)
 	return canLead && !ds.isOutsider(m) && !ds.originWouldWipe(m)
 }
 

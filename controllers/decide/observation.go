@@ -40,6 +40,8 @@ type Observation struct {
 	Users        Users
 	// SpecError is the mistake for which the operator refuses the spec; empty when there is none.
 	SpecError string
+	// TooOld is the result of the function TooOld. Unless it is empty, nothing is decided but the primary's lease.
+	TooOld string
 	// Unrouted: the last attempt to point the writers' Service at the primary has failed.
 	Unrouted bool
 	// Archive is how far the archive of spec.backup reaches; zero when no archiver has reported that.

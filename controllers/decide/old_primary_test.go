@@ -157,6 +157,7 @@ func TestAPersonCanVouchForAPrimaryThatNoMajorityCanRuleOut(t *testing.T) {
 		c, o := longElection()
 		c.Status.Failover.FromEnded = ""
 		o.Members[2].View.Status.Epoch, o.Members[2].View.FenceTriedAt = 1, testNow
+		o.Members[2].View.Status.ObeyedEpoch = o.Members[2].View.Status.Epoch
 		unheardFor(&o.Members[2], time.Hour)
 		return c, o
 	}

@@ -27,6 +27,7 @@ func carryOut(t *testing.T, c *v1alpha1.LockstepCluster, obs Observation) Step {
 				obs.Members[m.Ordinal-1].View.FenceTriedAt = testNow
 				if m.View.Heard(testNow, time.Second) && MayLearnEpoch(c, obs, name, testNow) {
 					m.View.Status.Epoch = max(m.View.Status.Epoch, step.Epoch)
+					m.View.Status.ObeyedEpoch = m.View.Status.Epoch
 				}
 			}
 		default:
@@ -48,6 +49,7 @@ func wentOn(o *Observation, epoch uint64, h instance.History) {
 	for _, m := range o.Members[1:] {
 		st := m.View.Status
 		st.Epoch, st.RoleEpoch, st.History, st.Offset = epoch, epoch, h, ptr(int64(90_000))
+		st.ObeyedEpoch = st.Epoch
 	}
 	st := o.Members[1].View.Status
 	st.Role, st.Writes, st.Upstream = instance.RolePrimary, instance.WritesAllowed, nil
@@ -164,6 +166,7 @@ func TestAVolumeOfAnotherClusterProvesNoLaterPrimary(t *testing.T) {
 	obs.Members[1].View.Status.LastAckAgeMillis = ptr(int64(60_000))
 	st := obs.Members[2].View.Status
 	st.Epoch, st.History, st.Offset = 40, instance.History{ReplicationID: "Y", SecondReplicationID: "X"}, ptr(int64(90_000))
+	st.ObeyedEpoch = st.Epoch
 	if step := carryOut(t, c, obs); step.Choice == nil || step.Choice.Name != "demo-2" {
 		t.Errorf("got %+v, want demo-2", step)
 	}

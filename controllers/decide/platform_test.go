@@ -83,7 +83,6 @@ func TestWhatAConditionTellsAPlatform(t *testing.T) {
 		{func(s setting) { s.writes(0.5).Offset = ptr(int64(50 << 20)) },
 			v1alpha1.ConditionBacklogSufficient, v1alpha1.ReasonReplicaNearEnd,
 			"the backlog (64Mi) covers 2m8s of writes at 512Ki/s, and demo-2 is 50Mi behind"},
-		{func(s setting) { s.writes(0).Memory = nil }, v1alpha1.ConditionMemoryBounded, v1alpha1.ReasonMaxmemoryTooHigh, "too old"},
 	} {
 		s := settingWith(tt.change)
 		got := meta.FindStatusCondition(Reported(s.LockstepCluster, s.Observation, Decision{}, nil, testNow).Status.Conditions, tt.kind)

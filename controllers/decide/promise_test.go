@@ -61,21 +61,6 @@ func TestAChangeOfThePromiseNeverClaimsTooMuch(t *testing.T) {
 	}
 }
 
-func TestAnOlderServerIsNotToldOfTheBoundAgainAndAgain(t *testing.T) {
-	bound := promise{1, 5 * time.Second}
-	c, o := promisingCluster(bound, bound)
-	st := o.Members[0].View.Status
-	st.Recency, st.Sync.MaxLossMillis = nil, 0
-	d := Decide(c, o, testNow)
-	if d.Terms != nil || d.SyncReplicas != nil {
-		t.Errorf("the decision is %+v", d)
-	}
-	bounded := meta.FindStatusCondition(Reported(c, o, d, nil, testNow).Status.Conditions, v1alpha1.ConditionLossBounded)
-	if bounded.Status != metav1.ConditionTrue || !strings.Contains(bounded.Message, "older server") {
-		t.Errorf("the condition is %+v", bounded)
-	}
-}
-
 func TestLossBoundedFollowsWhatIsStored(t *testing.T) {
 	wanted := promise{1, 5 * time.Second}
 	for inForce, want := range map[promise]bool{{}: false, {1, time.Minute}: false, wanted: true, {1, 0}: true} {

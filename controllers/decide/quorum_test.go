@@ -115,6 +115,7 @@ func TestQuorumWritesSurvive(t *testing.T) {
 			o.Members[0] = with(heardMember(1, 900), func(m *Member) {
 				st := m.View.Status
 				st.Role, st.Epoch, st.RoleEpoch, st.Writes, st.Stopping = instance.RolePrimary, 1, 1, instance.WritesFenced, true
+				st.ObeyedEpoch = st.Epoch
 			})
 		}, StepElect, ""},
 		{"when all were restarted, and the log of the primary is intact", func(_ *v1alpha1.LockstepCluster, o *Observation) {

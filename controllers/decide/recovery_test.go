@@ -148,7 +148,7 @@ func TestTheLastingManifestPrefersVolumesToTheArchive(t *testing.T) {
 		first := s.startWith(0, history, 800)
 		first.Pod.Seed.Result = &control.Result{Outcome: outcome, Position: control.Position{ID: "H", Offset: 800}}
 		if outcome == control.Restored {
-			first.View.Status.Epoch = 0
+			first.View.Status.Epoch, first.View.Status.ObeyedEpoch = 0, 0
 		}
 		if step := s.decide().Step; step.Kind != StepElect || step.Target != "demo-2" {
 			t.Errorf("%s: the step is %+v", outcome, step)
@@ -207,6 +207,7 @@ func TestAPrimaryThatIsBackWithANewVolumeIsNotWaitedFor(t *testing.T) {
 	s := settingWith(func(s setting) { lost(&s.Observation) })
 	v := &s.startWith(0, "empty", 0).View
 	v.LastBoot, v.ConfirmedAt, v.Status.Epoch = heardMember(1, 901).View.Status, testNow, 0
+	v.Status.ObeyedEpoch = v.Status.Epoch
 	if step := s.decide().Step; step.Kind != StepElect {
 		t.Errorf("the step is %+v", step)
 	}
@@ -217,6 +218,7 @@ func TestARestoreWithALostTailIsNoOutsider(t *testing.T) {
 	s.take(t, StepRestore)
 	m := s.startWith(0, "G", 600)
 	m.View.Status.Epoch, m.Pod.Seed = 0, s.healingSeed(control.Result{Outcome: control.Restored})
+	m.View.Status.ObeyedEpoch = m.View.Status.Epoch
 	if step := s.decide().Step; step.Kind != StepFence {
 		t.Errorf("the step is %+v", step)
 	}

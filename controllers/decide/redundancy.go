@@ -114,8 +114,8 @@ func (rd redundancy) tolerance() time.Duration {
 // keepsUp reports whether a replica's lag is too small for the primary to report, so that a handover needs no catch-up.
 func (rd redundancy) keepsUp(m Member) bool { return rd.lagTime(m) < instance.LagStep }
 
-// lagTime is the age of the oldest write that a replica lacks. Primaries before 0.8.0 do not report that for each replica, so
-// their replicas count as level with the best one, or as stale if they are far behind in bytes.
+// lagTime is the age of the oldest write that a replica lacks. A primary that follows an origin does not report that for each
+// replica, so its replicas count as level with the best one, or as stale if they are far behind in bytes.
 func (rd redundancy) lagTime(m Member) time.Duration {
 	primary := rd.primary.View.Status
 	if !primary.Pacing.PerReplica {

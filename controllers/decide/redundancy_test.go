@@ -260,10 +260,10 @@ func TestOneLaggingReplicaIsReportedUntilItsLagHasHalved(t *testing.T) {
 }
 
 // The condition said only "pods to replace: demo-1", for as long as the links were slow.
-func TestAnUpdateSaysThatAnOldPrimaryCannotThrottle(t *testing.T) {
+func TestAnUpdateSaysThatThePrimaryOfAStandbyCannotThrottle(t *testing.T) {
 	c, o := laggingCluster()
 	o.Members[0].Pod.Outdated, o.Members[0].View.Status.Pacing.Supported = true, false
-	if got := conditionOf(c, o, v1alpha1.ConditionRollingUpdate); !strings.Contains(got.Message, "cannot throttle its writers") {
+	if got := conditionOf(c, o, v1alpha1.ConditionRollingUpdate); !strings.Contains(got.Message, "cannot throttle the writers") {
 		t.Errorf("the condition is %+v", got)
 	}
 }

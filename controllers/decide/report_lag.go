@@ -35,7 +35,8 @@ func (rp report) laggingReplicas() (names []string) {
 	return names
 }
 
-// replicasLagUnpaced reports whether all replicas are too far behind for a switchover, and the primary cannot help them.
+// replicasLagUnpaced reports whether all replicas are too far behind for a switchover, and the primary cannot help them,
+// because it follows an origin.
 func (rp report) replicasLagUnpaced() bool {
 	return !rp.primary.View.Status.Pacing.Supported && slices.ContainsFunc(rp.obs.Members, rp.facts.canSucceed)
 }

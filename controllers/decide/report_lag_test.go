@@ -35,7 +35,7 @@ func TestAPlannedMoveBeginsWhileReplicasLag(t *testing.T) {
 		{"a deleted pod", func(_ cluster, o *Observation) { o.Members[0].Pod.Deleting = true }, "demo-2"},
 		{"a cordon", drain, "demo-2"},
 		{"not the lag alone", func(c cluster, _ *Observation) { c.Status.EvictionsBlocked = true }, ""},
-		{"not with a server that cannot slow its writers", func(c cluster, o *Observation) {
+		{"not with a primary that has no writers to slow", func(c cluster, o *Observation) {
 			drain(c, o)
 			o.Members[0].View.Status.Pacing.Supported = false
 		}, ""},

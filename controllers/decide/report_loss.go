@@ -35,12 +35,9 @@ func (rp report) lossBounded() metav1.Condition {
 	if !rp.facts.primaryActs() || rp.primary.View.Status.Sync == nil {
 		return c
 	}
-	switch st := rp.primary.View.Status; {
-	case st.Sync.Stuck:
+	if st := rp.primary.View.Status; st.Sync.Stuck {
 		c.Message += "; to keep that bound, " + rp.status.Primary + " refuses writes until replicas catch up: " +
 			"bring them back, or remove durability.maxLoss" + rp.scalingBackHelps(st.Sync)
-	case st.Recency == nil:
-		c.Message += "; " + rp.status.Primary + " runs an older server, so every write waits for replicas, as in mode Quorum"
 	}
 	return c
 }

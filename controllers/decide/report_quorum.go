@@ -73,7 +73,7 @@ func (rp report) quorumSatisfied() metav1.Condition {
 	in := rp.primary.View.Status.Sync
 	if in == nil {
 		return condition(kind, false, v1alpha1.ReasonQuorumUnsupported,
-			"%s does not wait for replicas: it still replicates from a server outside the cluster, or its version has no quorum mode",
+			"%s does not wait for replicas: it still replicates from a server outside the cluster",
 			rp.status.Primary)
 	}
 	linked := connectedForQuorum(rp.primary.View.Status)

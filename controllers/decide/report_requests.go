@@ -54,8 +54,6 @@ func (rp report) switchoverWaits() string {
 		why = "is catching up while writes are throttled"
 	case m.Pod.Deleting:
 		why = "is being deleted"
-	case rp.facts.ready(m) && unfitForFloor(m.View.Status, rp.cluster.SlotFloor()) == StandingNoSlots:
-		why = standingInWords[StandingNoSlots]
 	case rp.facts.ready(m):
 		why = "is too far behind"
 	}

@@ -108,7 +108,7 @@ func TestAfterAllWereKilledALongLoadIsWaitedFor(t *testing.T) {
 		{"not when a replica has lived on, and can take over as usual", func(_ cluster, m []Member) {
 			epoch := m[2].View.Status.Epoch
 			m[2] = follower(3)
-			m[2].View.Status.Epoch, m[2].View.Status.Offset = epoch, ptr(int64(800))
+			m[2].View.Status.Epoch, m[2].View.Status.ObeyedEpoch, m[2].View.Status.Offset = epoch, epoch, ptr(int64(800))
 		}, false},
 		{"not when a person has chosen", func(c cluster, _ []Member) {
 			c.Spec.Failover.Automatic, c.Annotations = ptr(false), map[string]string{v1alpha1.AnnotationSwitchover: "demo-2"}
@@ -136,7 +136,7 @@ func TestAfterAllWereKilledALongLoadIsWaitedFor(t *testing.T) {
 			for i := range obs.Members {
 				v := &obs.Members[i].View
 				if v.FenceTriedAt = testNow; v.Heard(testNow, time.Second) {
-					v.Status.Epoch = 2
+					v.Status.Epoch, v.Status.ObeyedEpoch = 2, 2
 				}
 			}
 			check("in the election", StepCommit)
@@ -176,7 +176,7 @@ func TestAPrimaryThatHasSavedMoreIsWaitedForWhileItLoads(t *testing.T) {
 		c.Status.Failover.FromEnded = string(EndedRole)
 		obs.Members[1].View.Status.Offset, obs.Members[2].View.Status.Offset = &tt.replicas, &tt.replicas
 		starts(&obs.Members[0], ago(2*time.Minute))
-		obs.Members[0].View.Status.Epoch = 2
+		obs.Members[0].View.Status.Epoch, obs.Members[0].View.Status.ObeyedEpoch = 2, 2
 		tt.change(&obs.Members[0])
 		if step := Decide(c, obs, testNow).Step; step.Kind != tt.want {
 			t.Errorf("%s: got %s %s (%s), want %s", tt.name, step.Kind, step.Why, step.Message, tt.want)

@@ -268,7 +268,7 @@ func TestWhichPodAnUpdateReplacesNext(t *testing.T) {
 			electing(c)
 			outdated(o, "demo-3")
 			lost(o)
-			o.Members[2].View.Status.Epoch = 2
+			o.Members[2].View.Status.Epoch, o.Members[2].View.Status.ObeyedEpoch = 2, 2
 			for i := range 2 {
 				crashLooping(&o.Members[i])
 				o.Members[i].View.FenceTriedAt = ago(time.Millisecond)

@@ -47,6 +47,7 @@ const (
 	WhyRestoring    Why = "Restoring"    // data is lost, and an instance restores the archive
 	WhyArchiver     Why = "Archiver"     // the archive may have more than the best candidate, and its archiver has yet to report
 	WhyHoldsData    Why = "HoldsData"    // moving in would overwrite data
+	WhyTooOld       Why = "TooOld"       // a server is older than 0.8.0
 )
 
 // Step is the next step of the protocol, with what is needed to take it.

@@ -59,7 +59,7 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 	}
 	st.Bootstrap, st.Standby = rp.bootstrapAfter(), rp.standbyAfter()
 	if st.Access == "" && st.Epoch == 0 {
-		st.Access = Access(c, obs, "", now) // from the next epoch on, nobody could tell that the cluster is new
+		st.Access = Access(c, "") // from the next epoch on, nobody could tell that the cluster is new
 	}
 	st.Epoch, st.Failover = int64(step.Epoch), f
 	st.Primary, st.PrimaryInstanceID, st.PrimaryBootID = "", "", ""
@@ -276,9 +276,6 @@ func corrected(r *v1alpha1.FailoverReport, old Member) *v1alpha1.FailoverReport 
 		return r
 	}
 	tail := st.TailBytes
-	if st.SavedTail != nil {
-		tail = max(tail, st.SavedTail.Bytes) // an older server reports only what it has saved
-	}
 	next := r.DeepCopy()
 	var span *int64
 	if tail > 0 && st.Recency != nil {

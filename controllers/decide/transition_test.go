@@ -111,14 +111,16 @@ func TestAPrimaryThatComesBackCorrectsWhatWasReportedLost(t *testing.T) {
 		seen, limit int64
 	}{
 		{"it had lived on and nothing was missing", back(func(*instance.Status) {}), 0, 0},
-		{"it had lived on and set a tail aside", back(func(st *instance.Status) { st.SavedTail = &instance.SavedTail{File: "f", Bytes: 42} }), 42, 42},
+		{"it had lived on and set a tail aside", back(func(st *instance.Status) {
+			st.SavedTail, st.TailBytes = &instance.SavedTail{File: "f", Bytes: 42}, 42
+		}), 42, 42},
 		{"it could save only the end of its tail", back(func(st *instance.Status) {
 			st.SavedTail, st.TailBytes = &instance.SavedTail{File: "f", Bytes: 4}, 42
 		}), 42, 42},
 		{"it could save nothing of its tail", back(func(st *instance.Status) { st.TailBytes = 42 }), 42, 42},
 		{"another process knows only what was on the disk", back(func(st *instance.Status) { st.BootID = "new" }), 10, 110},
 		{"which may be more than was seen", back(func(st *instance.Status) {
-			st.BootID, st.SavedTail = "new", &instance.SavedTail{File: "f", Bytes: 42}
+			st.BootID, st.SavedTail, st.TailBytes = "new", &instance.SavedTail{File: "f", Bytes: 42}, 42
 		}), 42, 110},
 		{"before it follows the new one it has compared nothing", back(func(st *instance.Status) { st.Upstream.State = instance.LinkHandshake }), 10, 110},
 		{"what it was in the epoch before does not matter", back(func(st *instance.Status) { st.RoleEpoch = 1 }), 10, 110},

@@ -43,7 +43,6 @@ type (
 		// absent is why the most complete volume cannot be named either; nil when no absent instance is the obstacle.
 		absent waitReason
 	}
-	waitCannotBeShard struct{ name string }
 	waitOnlyWrongData struct{ name string }
 	waitDiverged      struct{ one, other string }
 )

@@ -110,10 +110,6 @@ func (w waitNoCandidate) explain(wd wording) string {
 	return wd.noCandidate(w.all) + wd.wayWithoutCandidate(w.all) + wd.wayWithExcluded()
 }
 
-func (w waitCannotBeShard) explain(wording) string {
-	return w.name + " " + standingInWords[StandingNoSlots]
-}
-
 func (w waitOnlyWrongData) explain(wd wording) string {
 	return fmt.Sprintf(
 		"only the volume of %s has data, and it %s. To do without that data, delete the volume claim and the pod of %[1]s%[3]s",

@@ -189,7 +189,6 @@ var standingInWords = map[Standing]string{
 	standingBlocked:  "can accept no write",
 
 	StandingBelowFloor: "lacks the shard's latest move of slots",
-	StandingNoSlots:    "runs a version of the server that cannot be a shard; set a newer image and delete its pod",
 }
 
 // restoringMessage says why an instance restores the archive, and how a person can cancel the restore.

@@ -148,6 +148,26 @@ func (p *pass) describe(s *shard) shardset.Cluster {
 	return c
 }
 
+// tooOld reports whether the shard's own controller leaves it untouched, or is about to.
+func (s *shard) tooOld() bool {
+	var members []decide.Member
+	for _, pod := range s.pods {
+		running := decide.Pod{State: decide.PodRunning, UID: string(pod.UID), CreatedAt: pod.CreationTimestamp.Time}
+		members = append(members, decide.Member{Name: pod.Name, Pod: running, View: s.views[pod.Name]})
+	}
+	return decide.TooOld(s.LockstepCluster, members) != ""
+}
+
+// tooOldShard names the oldest shard that is tooOld; empty when there is none.
+func (p *pass) tooOldShard() string {
+	for _, entry := range p.state.Shards {
+		if s := p.shards[entry.Name]; s != nil && s.tooOld() {
+			return entry.Name
+		}
+	}
+	return ""
+}
+
 // unstarted reports whether the cluster has never had a primary, and each of its pods that runs is known to be empty.
 func (s *shard) unstarted(now time.Time) bool {
 	return s.Status.Epoch == 0 && !slices.ContainsFunc(s.pods, func(pod corev1.Pod) bool {

@@ -97,6 +97,9 @@ func (p *pass) decide(ctx context.Context) (d shardset.Decision, mistake error) 
 	spec, mistake := p.spec()
 	obs := p.observation()
 	d = shardset.Decide(spec, p.state, obs, p.Now())
+	if name := p.tooOldShard(); name != "" && d.Why == shardset.WhyPaused {
+		d.Message = "no slots move and no shard is removed while " + name + " runs a server that is older than 0.8.0"
+	}
 	if !d.NeedsPlan {
 		return d, mistake
 	}
@@ -115,7 +118,7 @@ func (p *pass) spec() (spec shardset.Spec, mistake error) {
 		Adopt: p.own.Adopt, Restored: p.own.Restored, Occupied: p.own.Occupied,
 		FromArchives: p.recovery != nil && !p.recovery.BesideVolumes, Archived: p.archived(), Backup: p.backup(),
 	}
-	spec.Paused = asked.Paused || asked.Template.Paused || asked.Template.Hibernated
+	spec.Paused = asked.Paused || asked.Template.Paused || asked.Template.Hibernated || p.tooOldShard() != ""
 	if asked.RedirectPeriod != nil {
 		spec.RedirectFor = asked.RedirectPeriod.Duration
 	}

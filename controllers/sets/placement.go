@@ -81,7 +81,7 @@ func (p *pass) nextPrimary(c *v1alpha1.LockstepCluster) string {
 func (p *pass) maySwitch(entry shardset.Shard, s *shard) bool {
 	last, move, automatic := s.Status.LastFailover, p.state.Move, s.Spec.Failover.Automatic
 	switch {
-	case p.set.Spec.Paused, s.Spec.Paused, automatic != nil && !*automatic, !p.memory.switched[s.Name].at.IsZero():
+	case p.set.Spec.Paused, s.Spec.Paused, s.tooOld(), automatic != nil && !*automatic, !p.memory.switched[s.Name].at.IsZero():
 		return false
 	case entry.Position == 0, entry.Assigning != 0, !entry.EmptiedAt.IsZero(), move != nil && (move.From == s.Name || move.To == s.Name):
 		return false

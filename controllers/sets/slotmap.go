@@ -82,15 +82,10 @@ func (p *pass) tellMap(ctx context.Context, s *shard, name string) error {
 
 // lacksMap says why a shard could misdirect clients; empty when it cannot.
 func (p *pass) lacksMap(s *shard) string {
-	why := ""
 	for name := range s.views {
-		switch st := s.heard(name, p.Now()); {
-		case st == nil:
-		case st.Shard == nil:
-			return "runs a version of the server that cannot be a shard: set a newer spec.template.image, or remove that field"
-		case st.Shard.MapVersion != p.slotMap.Version:
-			why = "has not received the slot map yet"
+		if st := s.heard(name, p.Now()); st != nil && (st.Shard == nil || st.Shard.MapVersion != p.slotMap.Version) {
+			return "has not received the slot map yet"
 		}
 	}
-	return why
+	return ""
 }

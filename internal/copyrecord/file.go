@@ -12,7 +12,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/disk/durable"
 )
 
-// FileName is the record's name in a data directory. Servers before 0.5.0 ignore the file.
+// FileName is the record's name in a data directory.
 const FileName = "lockstep-copy-record.json"
 
 // Load returns the zero record for a directory that has none.

@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// The directives. Servers before 0.7.0 refuse both.
+// The directives.
 const (
 	GroupsDirective = "lockstep-key-groups"
 	KeysDirective   = "lockstep-watched-keys"

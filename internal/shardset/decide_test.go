@@ -162,7 +162,6 @@ func TestHowASetBegins(t *testing.T) {
 		{"an adopted cluster gets all", adopts, "Assigning; demo gets [0-16383]", ""},
 		{"it has to exist", func(f *fixture) { f.Adopt = "demo" }, "CannotAdopt", "no such cluster exists"},
 		{"and to have one database", func(f *fixture) { adopts(f); f.obs["demo"].Primary.HighestDatabase = 3 }, "CannotAdopt", "database 3"},
-		{"and a server that knows slots", func(f *fixture) { adopts(f); f.obs["demo"].Primary.Shard = nil }, "Waiting", "update its image"},
 		{"it does not get the template before it is a shard", func(f *fixture) { adopts(f); f.change("demo", outdated) }, "Assigning; demo gets [0-16383]", ""},
 		{"of restored copies the later wins", restores("2 Leaving 9 s-1 0-16383@1", "2 Took 9 s-0 9@2"), "Assigning; s-0 gets [0-8,10-16383]; s-1 gets [9]", ""},
 		{"but not one whose move was undone", func(f *fixture) {

@@ -24,12 +24,9 @@ type shard struct {
 func newShard(stored *Shard, c Cluster) *shard {
 	h := &shard{Shard: stored, Cluster: c}
 	st := c.Primary
-	if st == nil || st.Role != instance.RolePrimary || st.RoleEpoch != c.Epoch || st.Epoch != c.Epoch || st.Offset == nil {
+	leads := st != nil && st.Role == instance.RolePrimary && st.RoleEpoch == c.Epoch && st.Epoch == c.Epoch
+	if !leads || st.Offset == nil || st.Shard == nil {
 		h.silence = "has no reachable primary"
-		return h
-	}
-	if st.Shard == nil {
-		h.silence = "runs a version of the server that cannot be a shard: update its image"
 		return h
 	}
 	switch ledger, err := slots.ParseLedger(st.Shard.Ledger); {

@@ -167,7 +167,7 @@ func (p *probe) read() {
 	}
 }
 
-// hear lists a node that does not answer the query, such as one of an earlier release, or one that refuses the login.
+// hear lists a node that does not answer the query, such as one that refuses the login.
 func (p *probe) hear(reply string) {
 	if _, err := fmt.Sscanf(reply, "+"+statusFormat, &p.status.serving, &p.status.otherPort); err != nil {
 		p.status.serving, p.status.otherPort = true, 0

@@ -135,35 +135,6 @@ func TestKeysAreCountedAndWatchedWithoutANewPod(t *testing.T) {
 	}
 }
 
-func TestAnOlderServerIsNeverGivenTheMetricsOfKeys(t *testing.T) {
-	if os.Getenv(oldServerVariable) == "" {
-		t.Skip("needs a server of an old version in " + oldServerVariable + ": run make test-insight")
-	}
-	c := newCluster(t, v1alpha1.LockstepClusterSpec{
-		Instances: 2, Image: oldImage, Monitoring: v1alpha1.MonitoringSpec{Keys: []v1alpha1.WatchedKey{{Name: "jobs"}}},
-	})
-	c.ready()
-	pods, config := c.podsByUID(), c.forwardingKubeconfig()
-	c.mergeSpec(`{"config": {"timeout": "300"}, "monitoring": {"keyGroups": ["a*"]}}`)
-	c.says(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonInstancesTooOld, "demo-1, demo-2")
-	c.allRunWith("timeout", "300")
-	if fmt.Sprint(c.podsByUID()) != fmt.Sprint(pods) {
-		t.Error("a pod was replaced")
-	}
-	out, err := c.run(config, "keys", "demo")
-	c.mustMatch(out, `demo-\d: its server is older than 0.7.0`)
-	if err == nil {
-		t.Error("keys has succeeded")
-	}
-	out, err = c.run(config, "top", "demo")
-	c.succeeds(err)
-	c.mustMatch(out, `replica .*\^\| .* partial`, `LOAD .*older than 0.7.0`)
-
-	c.mergeSpec(`{"image": null}`)
-	c.says(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonConfigInForce, "")
-	c.reporters(1, `lockstep_key_length{db="db0",key="jobs"} 0`)
-}
-
 // viewer is "kubectl lockstep top" on a terminal of 80 by 24.
 type viewer struct {
 	*terminal.Terminal

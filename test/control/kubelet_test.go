@@ -38,15 +38,12 @@ func newNode(t *testing.T, namespace string) *node {
 	return k
 }
 
-func programIn(image, command string) (string, error) {
-	if image == oldImage {
-		return os.Getenv(oldServerVariable), nil
-	}
+func programIn(_, command string) (string, error) {
 	return rig.Build(command)
 }
 
 // adjust puts a directory in the place of every bucket and an address in that of the Service for restore-keys.
-// It lets tests use DEBUG, and spares old servers a directive that they may not know.
+// It lets tests use DEBUG.
 func (k *node) adjust(pod *corev1.Pod, cmd *exec.Cmd) {
 	for i, arg := range cmd.Args {
 		if into, found := strings.CutPrefix(arg, "--into="); found {
@@ -60,25 +57,12 @@ func (k *node) adjust(pod *corev1.Pod, cmd *exec.Cmd) {
 			cmd.Args[i] = flag + "=file://" + filepath.Join(k.Dir, "buckets", path)
 		}
 	}
-	if slices.Contains(cmd.Args, "--lockstep-instance-name") && pod.Spec.Containers[0].Image != oldImage {
+	if slices.Contains(cmd.Args, "--lockstep-instance-name") {
 		cmd.Args = append(cmd.Args, "--enable-debug-command", "yes")
 	}
 	if i := slices.Index(cmd.Args, "--bind"); i > 0 && k.bindsSource {
 		cmd.Args = append(cmd.Args, "--bind-source-addr", cmd.Args[i+1])
 	}
-	if i := slices.Index(cmd.Args, "--lockstep-shared-memory"); i > 0 && pod.Spec.Containers[0].Image == oldImage {
-		cmd.Args = slices.Delete(cmd.Args, i, i+2)
-	}
-}
-
-// running returns the instances whose pods have an image.
-func (k *node) running(image string) (names []string) {
-	for _, p := range k.Pods() {
-		if p.Image == image {
-			names = append(names, p.Name)
-		}
-	}
-	return names
 }
 
 // signal sends a signal to the process of a pod. After SIGSTOP, it waits until the process is frozen.

@@ -3,7 +3,6 @@ package control
 import (
 	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"syscall"
 	"testing"
@@ -49,7 +48,6 @@ func TestLossScenarios(t *testing.T) {
 		{"planned moves", bounded, (*cluster).moveAndUpdate},
 		{"long script", bounded, (*cluster).runLongScript},
 		{"changes of the promise", bounded, (*cluster).killDuringChanges},
-		{"older servers", bounded, (*cluster).rollBackAndUpgrade},
 		{"no bound and stale replicas", v1alpha1.LockstepClusterSpec{}, (*cluster).killPrimaryOfStaleReplicas},
 		{"no bound and current replicas", v1alpha1.LockstepClusterSpec{}, (*cluster).killPrimaryOfCurrentReplicas},
 	} {
@@ -278,29 +276,6 @@ func (c *cluster) killDuringChanges(j *judge) {
 			return quorumAsAsked && (o.Status.PromisedReplicas() > 0) == d.NeedsReplicas()
 		})
 	}
-}
-
-func (c *cluster) rollBackAndUpgrade(j *judge) {
-	if os.Getenv(oldServerVariable) == "" {
-		c.t.Skip("needs a server of the last release in " + oldServerVariable + ": run make test-loss")
-	}
-	c.bounded()
-	client := j.startApplication(100, 5*time.Millisecond)
-	for _, image := range []string{`"` + oldImage + `"`, "null"} {
-		epoch := c.get().Status.Epoch
-		c.mergeSpec(`{"image": ` + image + `}`)
-		c.failedOver(epoch)
-		c.upToDate()
-		c.bounded()
-	}
-	client.mustHaveLostNothing()
-	_, errors := client.seen()
-	for _, text := range errors {
-		if strings.Contains(text, "NOREPLICAS") {
-			c.t.Fatalf("a write was refused: %s", text)
-		}
-	}
-	c.t.Logf("%d errors, first %q; the longest pause was %v", len(errors), errors[:min(3, len(errors))], client.longestPause())
 }
 
 func (c *cluster) killPrimaryOfStaleReplicas(j *judge) {

@@ -72,7 +72,7 @@ func TestACopyOfAVolumeTellsWhoseItIs(t *testing.T) {
 	}
 	m = c.startDurable("demo-2", copied)
 	belongs("copied", m.status(), "b")
-	belongs("told to follow", m.must(m.api.Follow(m.ctx(), instance.FollowRequest{
+	belongs("told to follow", m.must(m.Orders().Follow(m.ctx(), instance.FollowRequest{
 		Epoch: 3, ClusterUID: "c", LeaseMillis: m.lease, Primary: instance.Endpoint{Host: "127.0.0.1", Port: 1},
 	})), "c")
 }

@@ -249,8 +249,7 @@ func TestNobodyLogsInBeforeTheOperatorHasSaidWho(t *testing.T) {
 	m.login(t, "a").Must("OK", "SET", "key", "value")
 }
 
-// After an upgrade of the operator was taken back, nobody will ever tell users.
-func TestAnOperatorWithoutUsersHasInstancesThatServeEverybody(t *testing.T) {
+func TestARequestWithoutTheLevelHeaderLetsNobodyIn(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, longLease)
 	m := c.untold(c.process("demo-1"))
@@ -264,15 +263,8 @@ func TestAnOperatorWithoutUsersHasInstancesThatServeEverybody(t *testing.T) {
 	if answer.StatusCode != http.StatusOK {
 		t.Fatal(answer.Status)
 	}
-	servertest.Until(t, "everybody is served", func() error { return replies(m.Client(t), "OK", "SET", "key", "value") })
-
-	m.admit(application("a"))
-	_, err = old.Post("https://"+m.api.Address()+instance.PathFence, "application/json", strings.NewReader(`{"epoch":1}`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if reply := m.Client(t).Do("GET", "key"); !refused(reply, "NOAUTH") {
-		t.Errorf("an old operator has opened an instance that knows its users: %v", reply)
+	if reply := m.Client(t).Do("GET", "key"); !refused(reply, "LOADING") {
+		t.Errorf("the instance serves a client without a password: %v", reply)
 	}
 }
 

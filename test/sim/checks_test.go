@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"hash/fnv"
 	"strconv"
@@ -129,7 +130,12 @@ func (s *server) endCheck(outcome instance.CheckOutcome) {
 func (s *server) followAndRepair(r instance.FollowRequest) *instance.Error {
 	c, after := &s.checker, r.RepairAfter
 	begins := after != "" && after == c.differed && after != c.repairing
-	r.RepairAfter, r.ResyncFull = "", begins //nolint:staticcheck // the core has no other way to ask for one
+	switch {
+	case after != "" && after == c.differed:
+		r.Source = cmp.Or(r.Source, &r.Primary)
+	case after != "":
+		r.RepairAfter, r.Source = "", nil
+	}
 	if err := s.core.Follow(r); err != nil {
 		return err
 	}

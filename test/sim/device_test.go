@@ -14,7 +14,7 @@ import (
 )
 
 // With mutation.disks, storing an epoch takes time, disks hang, crawl and shut down, and servers report the product's
-// verdict on them. Without it, servers report only errors, as those before 0.7.0 do.
+// verdict on them. Without it, servers report only errors.
 
 var diskSeeds = flag.Int("disk-seeds", 6, "how many seeds to run with disks that hang, crawl and shut down")
 

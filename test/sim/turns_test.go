@@ -57,7 +57,9 @@ var clusterEvents = append([]turnEvent{
 	{"it is elected", func(s *stage) { s.elect(s.subject, s.partner) }},
 	{"the partner is elected", func(s *stage) { s.elect(s.partner, s.subject) }},
 	{"it hands over", func(s *stage) {
-		s.subject.core.Handover(instance.HandoverRequest{Epoch: s.epoch, TargetInstanceID: s.partner.id, TimeoutMillis: 50}, func(*instance.Error) {})
+		s.subject.core.Handover(instance.HandoverRequest{
+			Epoch: s.epoch, BootID: s.subject.boot, StatusSeq: s.subject.status().Seq, TargetInstanceID: s.partner.id, TimeoutMillis: 50,
+		}, func(*instance.Error) {})
 	}},
 }, commonEvents...)
 

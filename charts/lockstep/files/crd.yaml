@@ -4424,9 +4424,7 @@ spec:
                   No primary is elected meanwhile. Operator state.
                 type: boolean
               imageWithoutAOF:
-                description: |-
-                  imageWithoutAOF is an image whose server was found to have no append-only file.
-                  Instances that run it keep snapshots instead. Operator state.
+                description: imageWithoutAOF is no longer set, and has no effect.
                 type: string
               instances:
                 description: instances is the number of instances that exist.

@@ -55,7 +55,7 @@ func (c Cluster) names(matches func(Member) bool) (names []string) {
 	return names
 }
 
-// checks is what the instance reports about checks; zero when the instance is unreachable, or its server predates checks.
+// checks is what the instance reports about checks; zero when the instance is unreachable.
 func (m Member) checks() instance.CheckState {
 	if m.Status == nil || m.Status.Check == nil {
 		return instance.CheckState{}
@@ -63,8 +63,7 @@ func (m Member) checks() instance.CheckState {
 	return *m.Status.Check
 }
 
-// copyState is what the instance's volume records about the data; zero when the instance is unreachable, or its server
-// predates such records.
+// copyState is what the instance's volume records about the data; zero when the instance is unreachable.
 func (m Member) copyState() instance.CopyState {
 	if m.Status == nil || m.Status.Copy == nil {
 		return instance.CopyState{}
@@ -72,11 +71,8 @@ func (m Member) copyState() instance.CopyState {
 	return *m.Status.Copy
 }
 
-// tooOld reports whether the instance runs a version of the server without consistency checks.
-func (m Member) tooOld() bool { return m.Status != nil && m.Status.Check == nil }
-
 // comparable reports whether the instance would take part in a check that starts now.
-func (m Member) comparable() bool { return m.Serving && !m.tooOld() }
+func (m Member) comparable() bool { return m.Serving }
 
 // resultOf returns the instance's result in a check. A server remembers only its latest result, so any other check gives nil.
 func (m Member) resultOf(id string) *instance.CheckResult {

@@ -13,11 +13,6 @@ import (
 
 const singleInstance = "the cluster has one instance, so there is nothing to compare"
 
-// unsupported is the message for instances whose servers predate consistency checks.
-func unsupported(names []string) string {
-	return "the server of " + list(names) + " is too old for consistency checks: set a newer spec.image, or remove that field"
-}
-
 // Condition returns the condition ReplicasConsistent for the stored state. The condition is True only if the last check has
 // compared every instance.
 func Condition(c Cluster, now time.Time) metav1.Condition {
@@ -115,7 +110,7 @@ func (s *situation) repairProgress(m Member) repairProgress {
 func (s *situation) whyUnknown() (reason, message string) {
 	last, retry, spec := s.state.Last, s.state.Retry, s.Spec.ConsistencyChecks
 	unconfirmed := s.withResult(v1alpha1.ResultUnconfirmed)
-	repaired, tooOld := s.names(s.repairedSinceCheck), s.names(Member.tooOld)
+	repaired := s.names(s.repairedSinceCheck)
 	earlier, next := "", "the next check"
 	if last != nil {
 		earlier = "; last compared " + s.lastCheck()
@@ -134,8 +129,6 @@ func (s *situation) whyUnknown() (reason, message string) {
 			"%s has to confirm the repair", list(repaired), s.lastCheck(), next)
 	case spec.Disabled:
 		return v1alpha1.ReasonChecksDisabled, "spec.consistencyChecks.disabled is true" + earlier
-	case len(tooOld) > 0:
-		return v1alpha1.ReasonChecksUnsupported, unsupported(tooOld) + earlier
 	case retry != nil && retry.GivenUp != "":
 		return v1alpha1.ReasonCheckGivenUp, fmt.Sprintf("a check was aborted (%s), so the result is unknown until %s%s",
 			retry.GivenUp, next, earlier)

@@ -190,7 +190,6 @@ func TestADifferenceThatAnEarlierReleaseHasReportedIsADispute(t *testing.T) {
 func TestARepairThatCouldNotBeUndoneWaitsForAPerson(t *testing.T) {
 	for remedy, change := range map[string]func(*instance.Status){
 		"Raise spec.storage.size": func(st *instance.Status) { st.Copy.LacksSpace = true },
-		"set a newer spec.image":  func(st *instance.Status) { st.Copy = nil },
 	} {
 		s := newStory(t, 3)
 		s.confirmed("aab")

@@ -219,10 +219,7 @@ func (s *situation) repairWaits(m Member) wait {
 		noCheckComes := s.Origin == "" && !checkPending
 		const text = "for a check in which the primary and a majority agree; if you know that the primary is right"
 		return s.waitOrDiscard(m, text, allServe && noCheckComes)
-	case m.Status.Copy == nil:
-		return s.waitOrDiscard(m, "for a server version that can save the old data first: set a newer spec.image, or discard that data",
-			true)
-	case m.Status.Copy.LacksSpace:
+	case m.copyState().LacksSpace:
 		return s.waitOrDiscard(m, "for enough free space on its volume to save the old data first. "+growOrDiscard, true)
 	case s.Spec.Paused:
 		return wait{text: "until spec.paused is false"}

@@ -187,8 +187,6 @@ func (s *situation) reportEntry(m Member, primaryResult *instance.CheckResult) v
 	switch result := m.resultOf(primaryResult.ID); {
 	case m.Status == nil:
 		entry.Message = "it was unreachable"
-	case m.tooOld():
-		entry.Message = "its server is too old for checks"
 	case result == nil || result.Offset != primaryResult.Offset:
 		entry.Message = "it was not connected, or did not finish"
 	case result.Outcome == instance.CheckSame, result.Outcome == instance.CheckReference:

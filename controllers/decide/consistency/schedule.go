@@ -53,7 +53,6 @@ func (s *situation) beginCheck() {
 // whyImpossible says why a requested check is refused instead of queued; empty when a check can start, now or later.
 func (c Cluster) whyImpossible() string {
 	reachable := c.names(func(m Member) bool { return m.Name != c.Status.Primary && m.Status != nil })
-	tooOld := c.names(Member.tooOld)
 	switch {
 	case c.Origin != "":
 		return fmt.Sprintf("%s replicates from %s, so it cannot start a check of consistency: "+
@@ -62,8 +61,6 @@ func (c Cluster) whyImpossible() string {
 		return singleInstance
 	case len(reachable) == 0:
 		return "no replica is reachable; status.members has the cause for each"
-	case c.primary().tooOld() || len(tooOld) == len(reachable):
-		return unsupported(tooOld)
 	}
 	return ""
 }

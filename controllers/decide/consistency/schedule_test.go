@@ -144,8 +144,6 @@ func TestWhatARequestWaitsForAndWhyItFails(t *testing.T) {
 		"replicas that connect": {func(s *story) { s.at(2).Serving, s.at(3).Serving = false, false }, waits, "connect", v1alpha1.ReasonNotChecked},
 		"lost replicas":         {func(s *story) { s.lose(2); s.lose(3) }, fails, "no replica is reachable", v1alpha1.ReasonNotChecked},
 		"one instance":          {func(s *story) { s.Members = s.Members[:1] }, fails, "one instance", v1alpha1.ReasonSingleInstance},
-		"an old primary":        {func(s *story) { s.at(1).Status.Check = nil }, fails, "demo-1 is too old", v1alpha1.ReasonChecksUnsupported},
-		"old replicas":          {func(s *story) { s.at(2).Status.Check, s.at(3).Status.Check = nil, nil }, fails, "too old", v1alpha1.ReasonChecksUnsupported},
 		"an origin":             {func(s *story) { s.Origin = "east:6379" }, fails, "replicates from east:6379", v1alpha1.ReasonNoChecksFromOrigin},
 	} {
 		t.Run(name, func(t *testing.T) {

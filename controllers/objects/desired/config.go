@@ -37,20 +37,15 @@ func ConfigMap(c *v1alpha1.LockstepCluster) *corev1.ConfigMap {
 	}
 }
 
-// LacksAOF reports whether the spec names an image whose server refuses the directives of the append-only file.
-func LacksAOF(c *v1alpha1.LockstepCluster) bool {
-	return c.Spec.Image != "" && c.Spec.Image == c.Status.ImageWithoutAOF
-}
-
 // KeepsAOF reports whether the cluster's servers are configured with an append-only file.
-func KeepsAOF(c *v1alpha1.LockstepCluster) bool { return c.Spec.LogFsync() != "" && !LacksAOF(c) }
+func KeepsAOF(c *v1alpha1.LockstepCluster) bool { return c.Spec.LogFsync() != "" }
 
 // appendFsync has the server's words.
 var appendFsync = map[v1alpha1.FsyncPolicy]string{
 	v1alpha1.FsyncAlways: "always", v1alpha1.FsyncEverySecond: "everysec", v1alpha1.FsyncNo: "no",
 }
 
-// replCompression leaves Auto out: it is the server's default, and older servers refuse the directive.
+// replCompression leaves Auto out: it is the server's default.
 var replCompression = map[v1alpha1.Compression]string{v1alpha1.CompressionAlways: "yes", v1alpha1.CompressionNever: "no"}
 
 func configMapName(c *v1alpha1.LockstepCluster, text string) string {

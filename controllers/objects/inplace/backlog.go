@@ -17,7 +17,7 @@ func onlyBacklogDiffers(c *v1alpha1.LockstepCluster, pod *corev1.Pod, running *i
 		if c.Spec.Storage.Ephemeral {
 			earlier.Status.Backlog = v1alpha1.GrownBacklog{MemoryBytes: size}
 		}
-		if earlier.Status.Backlog != c.Status.Backlog && instance.ConfigVersion(liveFile(&earlier, pod, running)) == running.Version {
+		if earlier.Status.Backlog != c.Status.Backlog && instance.ConfigVersion(liveFile(&earlier, pod)) == running.Version {
 			return true
 		}
 	}

@@ -84,7 +84,7 @@ func configure(c *v1alpha1.LockstepCluster, pod *corev1.Pod, st *instance.Status
 	if st == nil || st.Config == nil {
 		return Change{}
 	}
-	file := liveFile(c, pod, st.Config)
+	file := liveFile(c, pod)
 	version := instance.ConfigVersion(file)
 	switch declared := desired.DeclaredConfig(pod); {
 	case declared != file && (declared != "" || st.Config.Version != version || sized.Autoscales(c)): // see followMaxmemory
@@ -98,12 +98,8 @@ func configure(c *v1alpha1.LockstepCluster, pod *corev1.Pod, st *instance.Status
 }
 
 // liveFile returns the configuration file that the running server of a pod is to have.
-func liveFile(c *v1alpha1.LockstepCluster, pod *corev1.Pod, running *instance.ConfigState) string {
-	file := desired.LiveConfig(c, sized.WithoutLoadLimit(c, pod, desired.MemoryLimit(pod)))
-	if running.KnowsKeyMetrics {
-		file += keyMetricsConfig(c.Spec.Monitoring)
-	}
-	return file
+func liveFile(c *v1alpha1.LockstepCluster, pod *corev1.Pod) string {
+	return desired.LiveConfig(c, sized.WithoutLoadLimit(c, pod, desired.MemoryLimit(pod))) + keyMetricsConfig(c.Spec.Monitoring)
 }
 
 // resizing reports whether the kubelet has yet to give the server what the pod asks for. The conditions come a

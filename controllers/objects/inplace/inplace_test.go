@@ -74,7 +74,6 @@ func TestPlan(t *testing.T) {
 		{"less memory needs a new pod", func(r *running) { r.limit("512Mi") }, replace},
 		{"so does no limit", func(r *running) { r.c.Spec.Resources.Limits = nil }, replace},
 		{"a directive is declared", (*running).directive, declare},
-		{"an old server cannot take it", func(r *running) { r.directive(); r.m.View.Status.Config = nil }, replace},
 		{"nor can one that crashes", func(r *running) { r.directive(); r.m.Pod.Trouble = "CrashLoopBackOff" }, replace},
 		{"a new operator listens first", func(r *running) { r.directive(); r.m.View.Status = nil }, Change{}},
 		{"the server asks for a restart", func(r *running) {
@@ -119,15 +118,14 @@ func TestThePrimaryIsResizedLastAndNobodyUsesMoreBeforeAllHaveIt(t *testing.T) {
 	}
 }
 
-func TestOnlyServersThatKnowThemAreToldOfKeyMetrics(t *testing.T) {
+func TestKeyMetricsAreToldButNotMounted(t *testing.T) {
 	r := newRunning()
 	mounted := desired.Config(r.c)
 	r.c.Spec.Monitoring.KeyGroups = []v1alpha1.KeyText{"sess:*", "a b\nport 1"}
 	r.c.Spec.Monitoring.Keys = []v1alpha1.WatchedKey{{Name: "celery"}, {Name: "orders", Database: 1}}
-	if got := r.plan(); got != (Change{}) || desired.Config(r.c) != mounted {
-		t.Errorf("for an older server: %+v, and new pods mount %s", got, desired.Config(r.c))
+	if got := desired.Config(r.c); got != mounted {
+		t.Errorf("new pods mount %s", got)
 	}
-	r.m.View.Status.Config.KnowsKeyMetrics = true
 	const lines = "lockstep-key-groups sess:* a%20b%0Aport%201\nlockstep-watched-keys 0:celery 1:orders\n"
 	if got := r.plan(); got != (Change{Config: mounted + lines, Reconfiguring: true}) {
 		t.Errorf("got %+v", got)

@@ -9,8 +9,8 @@ import (
 
 // keyMetricsConfig is the lines that spec.monitoring adds to desired.LiveConfig; empty if it asks for no metrics of keys.
 //
-// They are never in the file that a pod mounts. A server before 0.7.0 would refuse to start with them, and an image's
-// version is known only once its server runs.
+// They are never in the file that a pod mounts. That file's hash is part of the pod's revision, which has to stay as
+// release 0.8.0 computes it.
 func keyMetricsConfig(m v1alpha1.MonitoringSpec) string {
 	var groups, keys []string
 	for _, glob := range m.KeyGroups {

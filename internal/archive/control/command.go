@@ -46,11 +46,11 @@ const (
 // NewestHistory is the history that was archived last, whatever came before it.
 const NewestHistory = "newest"
 
-// EnvNamespace is the default of FlagNamespace. Unlike the flag, an older archiver ignores it.
+// EnvNamespace is the default of FlagNamespace.
 const EnvNamespace = "LOCKSTEP_ARCHIVE_NAMESPACE"
 
 // EnvMaxMemory has restore end with NeedsMemory, before it downloads anything, if the data would need more memory than
-// so many bytes. It is no flag, so that an older archiver ignores it.
+// so many bytes.
 const EnvMaxMemory = "LOCKSTEP_RESTORE_MAXMEMORY"
 
 // Flags of run.

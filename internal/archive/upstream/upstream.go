@@ -18,7 +18,7 @@ type Info struct {
 	// Time is later than every write up to Offset, in Unix milliseconds by the
 	// primary's clock; 0 if the stream has no timestamps.
 	Time int64 `json:"time,omitempty"`
-	// MemoryBytes is the memory that counts against the server's maxmemory; 0 from servers before 0.5.0.
+	// MemoryBytes is the memory that counts against the server's maxmemory.
 	MemoryBytes int64 `json:"memoryBytes,omitempty"`
 }
 

@@ -3,10 +3,6 @@ package rdb
 import "strings"
 
 const (
-	// MaxVersion is the version of Redis 8.8. Its value is released, and it no longer limits what a Reader reads: that
-	// depends on the types in a file. See version.go.
-	MaxVersion = 14
-
 	// ValkeyVersion is the first version of Valkey's own format, that of Valkey 9.0. Valkey
 	// up to version 8 writes the versions of Redis.
 	ValkeyVersion = 80

@@ -185,11 +185,6 @@ func (r *Reactor) look() int {
 	return n
 }
 
-// Expect does nothing.
-//
-// Deprecated: spinning for an expected answer makes no request faster.
-func (r *Reactor) Expect() {}
-
 // Again makes the next Wait return at once, because there is work left that no event will
 // announce.
 func (r *Reactor) Again() { r.immediate = true }

@@ -204,6 +204,3 @@ func quote(value string) string {
 	b.WriteByte('"')
 	return b.String()
 }
-
-// Deprecated: use durable.Replace.
-func ReplaceFile(path string, data []byte) error { return durable.Replace(path, data, 0o644) }

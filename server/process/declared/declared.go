@@ -29,7 +29,7 @@ type Config struct {
 // New begins with the text of the file that a server was started with, and the configuration that resulted.
 func New(file string, running *config.Config) *Config {
 	c := &Config{applied: running.Values(), expected: running.Values(), compared: running,
-		state: &instance.ConfigState{Version: instance.ConfigVersion(file), ReachableMaxBytes: new(int64), KnowsKeyMetrics: true}}
+		state: &instance.ConfigState{Version: instance.ConfigVersion(file), KnowsKeyMetrics: true}}
 	if parsed, err := config.Parse(file); err == nil { // otherwise it is complete only with the command line
 		c.applied = parsed.Values()
 	}
@@ -42,7 +42,7 @@ func (c *Config) Declare(r instance.ConfigRequest, set func(config.Pair) error) 
 	if r.StatusSeq < c.decidedOn {
 		return false
 	}
-	state := &instance.ConfigState{Version: instance.ConfigVersion(r.File), ReachableMaxBytes: &r.ReachableMaxBytes, KnowsKeyMetrics: true}
+	state := &instance.ConfigState{Version: instance.ConfigVersion(r.File), ReachableMaxBytes: r.ReachableMaxBytes, KnowsKeyMetrics: true}
 	c.decidedOn, c.state, c.compared = r.StatusSeq, state, nil
 	parsed, err := config.Parse(r.File)
 	if err != nil {
@@ -97,7 +97,7 @@ func (c *Config) ReachableMaxBytes(running *config.Config) int64 {
 	if slices.ContainsFunc(state.Drift, func(d instance.Drift) bool { return d.Name == "maxmemory" }) {
 		return 0
 	}
-	return *state.ReachableMaxBytes
+	return state.ReachableMaxBytes
 }
 
 // differing returns the sorted names whose values differ.

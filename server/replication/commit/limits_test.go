@@ -32,7 +32,8 @@ func TestAHandoverEndsAtItsDeadline(t *testing.T) {
 	r := newRig(t, true)
 	actions["write"](r)
 	var refusal *instance.Error
-	r.Core.Handover(instance.HandoverRequest{Epoch: 1, TargetInstanceID: replicaID, TimeoutMillis: 500}, func(err *instance.Error) {
+	r.Core.Handover(instance.HandoverRequest{Epoch: 1, BootID: "boot", StatusSeq: r.status().Seq,
+		TargetInstanceID: replicaID, TimeoutMillis: 500}, func(err *instance.Error) {
 		refusal = err
 	})
 	r.Pass(499 * time.Millisecond)

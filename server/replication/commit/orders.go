@@ -156,13 +156,12 @@ func (c *Core) Follow(r instance.FollowRequest) *instance.Error {
 	c.fencing.obeyed = max(c.fencing.obeyed, r.Epoch)
 	o := &c.orders
 	c.node.TellAncestors(r.ReplicationID, r.Ancestors)
-	full := r.ResyncFull //nolint:staticcheck // the field is deprecated, but released operators may send it
-	if !full && repeatsOrder(r, o.followed) {
+	if repeatsOrder(r, o.followed) {
 		c.node.SetLease(t.lease)
 		return nil
 	}
 	o.hello = &replication.Hello{Epoch: r.Epoch, InstanceID: c.ledger.InstanceID(), User: o.user, Password: o.password}
-	t.Target = link.Target{Host: r.Primary.Host, Port: r.Primary.Port, Hello: o.hello, Encrypted: r.Primary.TLS, Full: full}
+	t.Target = link.Target{Host: r.Primary.Host, Port: r.Primary.Port, Hello: o.hello, Encrypted: r.Primary.TLS}
 	// The order may name another instance from which to take a full resync.
 	if from := r.Source; from != nil {
 		t.Target.Source = &link.Target{Host: from.Host, Port: from.Port, Hello: o.hello, Encrypted: from.TLS}
@@ -200,14 +199,6 @@ func repeatsOrder(r instance.FollowRequest, before *instance.FollowRequest) bool
 // status whose sequence number is r.StatusSeq, so a delay of the request does not move the lease's end.
 func (c *Core) RenewLease(r instance.LeaseRequest) *instance.Error {
 	now := c.host.Now()
-	current, isPrimary := c.machine.Lease(now)
-	settingsDiffer := r.Members != current.Members || r.LeaseMillis != current.DurationMillis
-	if r.SetsTerms() && isPrimary && settingsDiffer {
-		// An old operator, which speaks level 0 of the API, has no TermsRequest and sends the settings here.
-		if err := c.SetTerms(instance.TermsRequest{Epoch: r.Epoch, Members: r.Members, LeaseMillis: r.LeaseMillis}); err != nil {
-			return err
-		}
-	}
 	couldWrite := c.machine.CanWrite(now)
 	err := refusal(c.machine.RenewLease(r.Epoch, role.Basis{BootID: r.BootID, Seq: r.StatusSeq}))
 	if couldWrite != c.machine.CanWrite(now) {

@@ -86,14 +86,17 @@ var actions = map[string]func(*rig){
 	"tamper": func(r *rig) { r.Core.Node().Resign() },
 	"epoch":  func(r *rig) { r.ledger.See(2) },
 	"elect":  func(r *rig) { r.promote(2) },
-	"follow": func(r *rig) { r.accepts(r.Core.Follow(instance.FollowRequest{Epoch: 2})) },
+	"follow": func(r *rig) {
+		r.accepts(r.Core.Follow(instance.FollowRequest{Epoch: 2, BootID: "boot", StatusSeq: r.status().Seq}))
+	},
 	"grant": func(r *rig) {
 		r.accepts(r.Core.RenewLease(instance.LeaseRequest{Epoch: 1, BootID: "boot", StatusSeq: r.status().Seq}))
 	},
 	"quorum": func(r *rig) { r.setSync(1) },
 	"async":  func(r *rig) { r.setSync(0) },
 	"bound": func(r *rig) {
-		r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, Members: 1, LeaseMillis: 1000, Sync: &boundTerms}))
+		r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, BootID: "boot", StatusSeq: r.status().Seq,
+			Members: 1, LeaseMillis: 1000, Sync: &boundTerms}))
 	},
 	"elect-bound": func(r *rig) {
 		r.accepts(r.Core.Promote(instance.PromoteRequest{Epoch: 2, Members: 1, LeaseMillis: 1000, Sync: &boundTerms}, nil))
@@ -112,12 +115,14 @@ var actions = map[string]func(*rig){
 	},
 	"relieve": func(r *rig) { r.Core.Relieve() },
 	"handover": func(r *rig) {
-		r.Core.Handover(instance.HandoverRequest{Epoch: 1, TargetInstanceID: replicaID, TimeoutMillis: 500}, func(*instance.Error) {})
+		r.Core.Handover(instance.HandoverRequest{Epoch: 1, BootID: "boot", StatusSeq: r.status().Seq,
+			TargetInstanceID: replicaID, TimeoutMillis: 500}, func(*instance.Error) {})
 	},
 	"move": func(r *rig) {
 		r.refusal = nil
 		r.Core.Handover(instance.HandoverRequest{
-			Epoch: 1, TargetInstanceID: replicaID, TimeoutMillis: 500, CatchUp: true, PatienceMillis: 10_000,
+			Epoch: 1, BootID: "boot", StatusSeq: r.status().Seq,
+			TargetInstanceID: replicaID, TimeoutMillis: 500, CatchUp: true, PatienceMillis: 10_000,
 		}, func(err *instance.Error) { r.refusal = err })
 	},
 	"bulk": func(r *rig) {
@@ -131,7 +136,8 @@ var actions = map[string]func(*rig){
 	"wide-bound": func(r *rig) {
 		wide := boundTerms
 		wide.MaxLossMillis = 8000
-		r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, Members: 1, LeaseMillis: 1000, Sync: &wide}))
+		r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, BootID: "boot", StatusSeq: r.status().Seq,
+			Members: 1, LeaseMillis: 1000, Sync: &wide}))
 	},
 	"ack-lease": func(r *rig) {
 		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d lease %[1]d", r.replica.Status(0).SentOffset)))
@@ -220,7 +226,8 @@ func (r *rig) promote(epoch uint64) {
 }
 
 func (r *rig) setSync(replicas int) {
-	r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, Members: 2, LeaseMillis: 1000, Sync: &instance.SyncTerms{Replicas: replicas, Instances: []string{replicaID}}}))
+	r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, BootID: "boot", StatusSeq: r.status().Seq,
+		Members: 2, LeaseMillis: 1000, Sync: &instance.SyncTerms{Replicas: replicas, Instances: []string{replicaID}}}))
 }
 
 func (r *rig) answer() {

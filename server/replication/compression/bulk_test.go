@@ -44,7 +44,7 @@ func TestBulkBetweenOtherFramesArrivesWhole(t *testing.T) {
 		never := func() time.Duration { return 0 }
 		stream := &Stream{Budget: &Budget{Elapsed: never, Idle: never}}
 		sockets, at := []*fickleSocket{{random: random}, {random: random}}, make([]int, 2)
-		writers := []*Writer{NewWriter(sockets[0], Format2, stream), NewWriter(sockets[1], Format(1+seed%2), stream)}
+		writers := []*Writer{NewWriter(sockets[0], stream), NewWriter(sockets[1], stream)}
 		for end := 0; slices.Min(at) < len(content) || writers[0].Pending()+writers[1].Pending() > 0; {
 			end = min(len(content), end+1+random.IntN([]int{500, 500, 500, 100_000}[random.IntN(4)]))
 			for i, w := range writers {
@@ -55,7 +55,7 @@ func TestBulkBetweenOtherFramesArrivesWhole(t *testing.T) {
 		}
 		for i, socket := range sockets {
 			sent := socket.Bytes()
-			r := NewReader(Format(sent[0]), sent[1:], func([]byte) (int, syscall.Errno) { return 0, 0 })
+			r := NewReader(sent[1:], func([]byte) (int, syscall.Errno) { return 0, 0 })
 			got := make([]byte, len(content)+MaxContent)
 			n, _ := r.Read(got)
 			if !bytes.Equal(got[:n], content) || writers[i].Written != int64(len(sent)) || sockets[0].gathered+sockets[1].gathered == 0 {
@@ -79,13 +79,14 @@ func (p *gatheringPipe) WriteParts(parts [][]byte) (int, syscall.Errno) {
 func sendOverNewLink(t *testing.T, stream *Stream, effort Effort, content []byte) *Writer {
 	t.Helper()
 	link := &gatheringPipe{}
-	w := NewWriter(link, Format2, stream)
+	w := NewWriter(link, stream)
 	w.Effort, w.Allowance = effort, len(content)
 	for sent := 0; sent < len(content); {
 		n, _ := w.WriteStream(int64(1+sent), [][]byte{content[sent:]})
 		sent += n
 	}
-	r := NewReader(Format(link.Next(1)[0]), nil, link.Read)
+	link.Next(1) // the format
+	r := NewReader(nil, link.Read)
 	if got := receive(r, &link.pipe); !bytes.Equal(got, content) {
 		t.Fatalf("%d of %d bytes have arrived: %v", len(got), len(content), r.Err())
 	}

@@ -46,8 +46,8 @@ func newStream() *Stream {
 	return &Stream{Budget: &Budget{Elapsed: still, Idle: still}}
 }
 
-func newWriter(to *pipe, format Format, effort Effort) *Writer {
-	w := NewWriter(to, format, newStream())
+func newWriter(to *pipe, effort Effort) *Writer {
+	w := NewWriter(to, newStream())
 	w.Effort, w.Allowance = effort, math.MaxInt
 	return w
 }
@@ -86,9 +86,9 @@ func TestEachWriteArrivesWholeWithoutALaterOne(t *testing.T) {
 	for seed := range uint64(10) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		link := &pipe{random: random}
-		format := []Format{Format1, Format2}[seed%2]
-		w, r := newWriter(link, format, Best), NewReader(format, nil, link.Read)
-		if send(w, nil); Format(link.Next(1)[0]) != format {
+		w, r := newWriter(link, Best), NewReader(nil, link.Read)
+		send(w, nil)
+		if link.Next(1)[0] != Format {
 			t.Fatal("the link does not begin with its format")
 		}
 		for i := range 200 {
@@ -104,7 +104,7 @@ func TestEachWriteArrivesWholeWithoutALaterOne(t *testing.T) {
 
 func TestDataThatDoesNotShrinkIsOnlySampled(t *testing.T) {
 	const size = 4 << 20
-	random, w := rand.New(rand.NewPCG(1, 0)), newWriter(&pipe{}, Format2, Best)
+	random, w := rand.New(rand.NewPCG(1, 0)), newWriter(&pipe{}, Best)
 	if send(w, noise(random, size)); math.MaxInt-w.Allowance > size/10 || w.Written > size+size/1000 {
 		t.Errorf("%d bytes of noise were compressed, and %d sent", math.MaxInt-w.Allowance, w.Written)
 	}
@@ -189,7 +189,7 @@ func TestHowHardALinkIsCompressed(t *testing.T) {
 // sample has a frame of each codec.
 func sample() (content, frames []byte) {
 	link := &pipe{}
-	w := newWriter(link, Format2, Fast)
+	w := newWriter(link, Fast)
 	content = slices.Concat(bytes.Repeat([]byte("long"), selfSufficient/4), text(rand.New(rand.NewPCG(1, 0)), 940))
 	send(w, content[:selfSufficient])
 	for i, piece := range slices.Collect(slices.Chunk(content[selfSufficient:], 300)) {
@@ -199,9 +199,9 @@ func sample() (content, frames []byte) {
 	return content, link.Bytes()[1:]
 }
 
-func decoded(format Format, frames []byte) ([]byte, *Reader) {
+func decoded(frames []byte) ([]byte, *Reader) {
 	link := &pipe{Buffer: *bytes.NewBuffer(frames)}
-	r := NewReader(format, nil, link.Read)
+	r := NewReader(nil, link.Read)
 	return receive(r, link), r
 }
 
@@ -210,11 +210,11 @@ func TestDamageNeverBecomesContent(t *testing.T) {
 	for at := range frames {
 		damaged := bytes.Clone(frames)
 		damaged[at] ^= 1 << (at % 8)
-		if got, _ := decoded(Format2, damaged); !bytes.HasPrefix(content, got) {
+		if got, _ := decoded(damaged); !bytes.HasPrefix(content, got) {
 			t.Fatalf("a wrong bit in byte %d gives %q", at, got)
 		}
 	}
-	if _, r := decoded(Format2, binary.AppendUvarint(nil, MaxContent+1)); !errors.Is(r.Err(), ErrDamaged) {
+	if _, r := decoded(binary.AppendUvarint(nil, MaxContent+1)); !errors.Is(r.Err(), ErrDamaged) {
 		t.Errorf("an oversized frame is awaited: %v", r.Err())
 	}
 }
@@ -224,10 +224,8 @@ func FuzzReader(f *testing.F) {
 	f.Add(frames)
 	f.Fuzz(func(t *testing.T, frames []byte) {
 		costcheck.Proportional(t, len(frames)+MaxContent+window, func() {
-			for _, format := range []Format{Format1, Format2} {
-				if _, r := decoded(format, frames); (r.Err() != nil && !errors.Is(r.Err(), ErrDamaged)) || cap(r.buf) > 3*MaxContent {
-					t.Errorf("%v, with a buffer of %d bytes", r.Err(), cap(r.buf))
-				}
+			if _, r := decoded(frames); (r.Err() != nil && !errors.Is(r.Err(), ErrDamaged)) || cap(r.buf) > 3*MaxContent {
+				t.Errorf("%v, with a buffer of %d bytes", r.Err(), cap(r.buf))
 			}
 		})
 	})
@@ -254,7 +252,7 @@ func TestWhichLinksAreCompressed(t *testing.T) {
 		{Yes, "", Auto, "", true}, {Auto, "a", Yes, "a", true},
 		{Auto, "b", Auto, "a", true}, {Auto, "a", Auto, "a", false}, {Auto, "", Auto, "a", false}, {Auto, "b", Auto, "", false},
 	} {
-		if (Offer{Mode: tt.replica, Zone: tt.there}).AcceptedBy(tt.primary, tt.here) != tt.want {
+		if (Offer{Mode: tt.replica, Zone: tt.there, Setting: tt.replica}).AcceptedBy(tt.primary, tt.here) != tt.want {
 			t.Errorf("not %+v", tt)
 		}
 	}

@@ -16,7 +16,6 @@ const selfSufficient = 8 << 10
 
 // encoder makes the frames that one decoder reads in their order.
 type encoder struct {
-	format   Format
 	budget   *Budget
 	restarts bool // with the next frame
 	yield    yield
@@ -47,12 +46,9 @@ func (e *encoder) appendFrame(dst []byte, content [][]byte, n int, effort Effort
 		}
 		e.yield.learn(n, len(packed))
 	}
-	second := uint64(len(packed))
-	if e.format == Format2 {
-		second = second<<flagBits | uint64(used)
-		if e.restarts {
-			second |= flagRestart
-		}
+	second := uint64(len(packed))<<flagBits | uint64(used)
+	if e.restarts {
+		second |= flagRestart
 	}
 	e.restarts = false
 	dst = append(appendHeader(dst, n, second), packed...)
@@ -66,7 +62,7 @@ func (e *encoder) choose(n int, effort Effort) codec {
 	switch {
 	case effort == Off || !e.yield.tries(n):
 		return stored
-	case effort == Best || e.format == Format1:
+	case effort == Best:
 		return codecZstd
 	case n < selfSufficient:
 		return codecLZ

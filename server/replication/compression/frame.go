@@ -2,10 +2,10 @@
 // link and a frame are worth compressing. It lies below the protocol, as TLS does, so offsets and IDs
 // keep their meaning. The links' thread owns everything here; nothing waits, or starts a goroutine.
 //
-// The primary sends a Format in place of the answer to PSYNC, and from then on frames:
+// The primary sends Format in place of the answer to PSYNC, and from then on frames:
 //
 //	uvarint  length of the content, 1 to MaxContent
-//	uvarint  length of the compressed content; 0: it is stored as it is. In Format2, that times 8, plus the flags
+//	uvarint  8 times the length of the compressed content, plus the flags; a length of 0: it is stored as it is
 //	bytes    the content
 //	4 bytes  CRC-32C of the plain content, little-endian
 //
@@ -21,16 +21,7 @@ package compression
 import "encoding/binary"
 
 // Format is the first byte of a compressed link. It begins no line of RESP.
-type Format byte
-
-// The formats.
-const (
-	Format1 Format = 1 // of release 0.3.0: zstd only, and no restarts
-	Format2 Format = 2
-)
-
-// Known reports whether a byte is a Format.
-func (f Format) Known() bool { return f == Format1 || f == Format2 }
+const Format byte = 2
 
 type codec byte
 
@@ -53,7 +44,7 @@ const (
 	sumSize = 4
 )
 
-// appendHeader adds the two numbers that begin a frame. In every format, a second one of 0 says that it is stored.
+// appendHeader adds the two numbers that begin a frame. A second one of 0 says that it is stored.
 func appendHeader(dst []byte, content int, second uint64) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(dst, uint64(content)), second)
 }

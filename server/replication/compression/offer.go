@@ -12,8 +12,8 @@ const (
 const (
 	capability = "lockstep-zstd"
 	keepsLZF   = "lzf"
-	// A capability of its own announces Format2, since a primary of Format1 reads every part of the first one.
-	format2Capability = "lockstep-frames2:"
+	// A replica sends both capabilities, and a primary compresses only if it has got both.
+	formatCapability = "lockstep-frames2:"
 )
 
 // Offer is what a replica says about compression. The zero value is that of a server that knows none.
@@ -23,7 +23,7 @@ type Offer struct {
 	// KeepLZF asks for a snapshot whose values are compressed as usual. That takes more bytes on the link,
 	// since zstd gains little after LZF, and fewer on the replica's disk.
 	KeepLZF bool
-	// Setting is its lockstep-repl-compression, which may be Auto while Mode is Yes. It is empty unless it reads Format2.
+	// Setting is its lockstep-repl-compression, which may be Auto while Mode is Yes.
 	Setting string
 }
 
@@ -44,12 +44,12 @@ func (o Offer) FormatCapability() string {
 	if o.Capability() == "" || o.Setting == "" {
 		return ""
 	}
-	return format2Capability + o.Setting
+	return formatCapability + o.Setting
 }
 
 // Learn takes in one capability of a replica, and ignores those that are not about compression.
 func (o *Offer) Learn(text string) {
-	if setting, ok := strings.CutPrefix(text, format2Capability); ok {
+	if setting, ok := strings.CutPrefix(text, formatCapability); ok {
 		o.Setting = setting
 		return
 	}
@@ -59,18 +59,10 @@ func (o *Offer) Learn(text string) {
 	}
 }
 
-// Format is the newest that the replica reads.
-func (o Offer) Format() Format {
-	if o.Setting == "" {
-		return Format1
-	}
-	return Format2
-}
-
 // AcceptedBy reports whether a primary with this mode, in this zone, compresses the link. Either side can
 // forbid it. Otherwise either can ask for it, and different zones do.
 func (o Offer) AcceptedBy(mode, zone string) bool {
-	if o.Capability() == "" || mode == No {
+	if o.FormatCapability() == "" || mode == No {
 		return false
 	}
 	return o.Mode == Yes || mode == Yes || o.Zone != "" && zone != "" && o.Zone != zone

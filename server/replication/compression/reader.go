@@ -21,7 +21,6 @@ var ErrDamaged = errors.New("a frame of the compressed link is damaged")
 
 // Reader returns the content of frames. Whatever arrives, it keeps no more than two frames and the codecs' windows.
 type Reader struct {
-	format Format
 	from   func([]byte) (int, syscall.Errno)
 	buf    []byte
 	in     []byte // the part of buf that is not decoded
@@ -32,9 +31,9 @@ type Reader struct {
 }
 
 // NewReader reads what follows the format: first arrived, then from a socket, with room for MaxContent bytes.
-func NewReader(format Format, arrived []byte, from func([]byte) (int, syscall.Errno)) *Reader {
+func NewReader(arrived []byte, from func([]byte) (int, syscall.Errno)) *Reader {
 	const longestFrame = 2*binary.MaxVarintLen64 + maxPacked + sumSize
-	r := &Reader{format: format, from: from, buf: make([]byte, max(len(arrived), longestFrame+MaxContent))}
+	r := &Reader{from: from, buf: make([]byte, max(len(arrived), longestFrame+MaxContent))}
 	r.in = r.buf[:copy(r.buf, arrived)]
 	return r
 }
@@ -93,12 +92,8 @@ func (r *Reader) next() (f frame, whole bool) {
 		}
 		header[i], f.size = value, f.size+used
 	}
-	packed := header[1]
-	if r.format == Format2 {
-		packed, f.codec, f.restarts = packed>>flagBits, codec(packed&codecMask), packed&flagRestart != 0
-	} else if packed > 0 {
-		f.codec = codecZstd
-	}
+	packed := header[1] >> flagBits
+	f.codec, f.restarts = codec(header[1]&codecMask), header[1]&flagRestart != 0
 	if packed > maxPacked || (packed == 0) != (f.codec == stored) {
 		r.err = fmt.Errorf("%w: it announces %d bytes of codec %d", ErrDamaged, packed, f.codec)
 		return f, false

@@ -8,7 +8,7 @@ import (
 // mostBehind is how many bytes of the stream a link may be behind the first one, and still get the same frames.
 const mostBehind = 2 << 20
 
-// Stream makes the frames of the replication stream once for all links of Format2. The link that first reaches an
+// Stream makes the frames of the replication stream once for all links. The link that first reaches an
 // offset has its frame made, and the others take that. A link that finds no frame that suits it uses an encoder of its
 // own, so none waits for another. When it has caught up, the next shared frame restarts the codecs, and it takes part again.
 //
@@ -87,7 +87,7 @@ func (s *Stream) leave(w *Writer) {
 
 func (s *Stream) add(at int64, content [][]byte, n int, effort Effort) (err error) {
 	if s.encoder == nil {
-		s.encoder = &encoder{format: Format2, budget: s.Budget}
+		s.encoder = &encoder{budget: s.Budget}
 	}
 	s.trim(at)
 	f := sharedFrame{at: at, content: n, start: len(s.buf), effort: effort}

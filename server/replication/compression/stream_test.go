@@ -18,7 +18,7 @@ type follower struct {
 
 func follow(s *Stream, from int, random *rand.Rand) *follower {
 	f := &follower{pipe: &pipe{random: random}, sent: from, got: from}
-	f.Writer, f.reader = NewWriter(f.pipe, Format2, s), NewReader(Format2, nil, f.pipe.Read)
+	f.Writer, f.reader = NewWriter(f.pipe, s), NewReader(nil, f.pipe.Read)
 	f.Effort, f.Allowance = Fast, math.MaxInt
 	send(f.Writer, nil)
 	f.pipe.Next(1)

@@ -30,9 +30,9 @@ type Writer struct {
 }
 
 // NewWriter returns a writer whose output begins with the format. Close it when the link has ended.
-func NewWriter(to Socket, format Format, stream *Stream) *Writer {
+func NewWriter(to Socket, stream *Stream) *Writer {
 	stream.sums = &checksums{} // the same offsets may come again in another history, but only on a new link
-	return &Writer{to: to, own: encoder{format: format, budget: stream.Budget}, stream: stream, out: []byte{byte(format)}}
+	return &Writer{to: to, own: encoder{budget: stream.Budget}, stream: stream, out: []byte{Format}}
 }
 
 // Close lets the shared frames go that only this link needed.
@@ -56,9 +56,6 @@ func (w *Writer) WriteStream(at int64, parts [][]byte) (int, syscall.Errno) {
 		return w.writeBulk(socket, at, parts)
 	}
 	return w.write(parts, func(n int, effort Effort) (int, error) {
-		if w.own.format == Format1 {
-			return n, w.ownFrame(n, effort)
-		}
 		shared, err := w.stream.frameFor(w, at, n, effort)
 		if err != nil {
 			return 0, err
@@ -119,7 +116,7 @@ func (w *Writer) takeShared(f *sharedFrame) {
 		w.Allowance -= f.content
 	}
 	if !w.own.restarts { // the replica no longer has what this encoder refers to, and its megabytes can go
-		w.own = encoder{format: Format2, budget: w.own.budget, restarts: true}
+		w.own = encoder{budget: w.own.budget, restarts: true}
 	}
 }
 

@@ -8,13 +8,8 @@ import (
 )
 
 // IntroduceArchiver marks the follower as one that holds no data, and returns the
-// status line that describes the stream to it.
-func (f *Feed) IntroduceArchiver(epoch uint64, primary bool) (reply string) {
-	return f.IntroduceArchiverWithMemory(epoch, primary, 0)
-}
-
-// IntroduceArchiverWithMemory also tells how many bytes of memory the data takes, by which a restore is sized.
-func (f *Feed) IntroduceArchiverWithMemory(epoch uint64, primary bool, memory int64) (reply string) {
+// status line that describes the stream to it. memory is how many bytes the data takes, by which a restore is sized.
+func (f *Feed) IntroduceArchiver(epoch uint64, primary bool, memory int64) (reply string) {
 	n := f.node
 	f.archiver, n.time.needed = true, true
 	info, _ := json.Marshal(upstream.Info{ // only strings and numbers

@@ -50,7 +50,7 @@ func (f *Feed) negotiate() {
 			n.compressing.Budget = &compression.Budget{Elapsed: exact.Elapsed, Idle: exact.Idle}
 		}
 	}
-	f.frames = compression.NewWriter(f.conn, f.offer.Format(), &n.compressing)
+	f.frames = compression.NewWriter(f.conn, &n.compressing)
 	f.out = f.frames
 }
 
@@ -136,8 +136,8 @@ func (u *Uplink) offer() compression.Offer {
 
 // noticeFrames is called between the lines of the handshake.
 func (u *Uplink) noticeFrames() {
-	if len(u.in) > 0 && compression.Format(u.in[0]).Known() && !u.Compressed() && u.offered.Capability() != "" {
-		u.frames, u.in = compression.NewReader(compression.Format(u.in[0]), u.in[1:], u.socket.Read), nil
+	if len(u.in) > 0 && u.in[0] == compression.Format && !u.Compressed() && u.offered.Capability() != "" {
+		u.frames, u.in = compression.NewReader(u.in[1:], u.socket.Read), nil
 	}
 }
 

@@ -206,7 +206,7 @@ func (n *Node) Follow(t Target) {
 		n.resumable = true
 	}
 	n.Leave("it follows another primary now")
-	n.leads, n.resumable = false, n.resumable && !t.Full
+	n.leads = false
 	n.uplink = newUplink(n, t)
 	n.uplink.connect()
 }

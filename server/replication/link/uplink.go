@@ -30,8 +30,6 @@ type Target struct {
 	Login  *Login             // nil: as masterauth and the tls- directives say
 	// Encrypted: this is an instance of the same cluster that speaks TLS.
 	Encrypted bool
-	// Full asks for a full resynchronization, whatever data this server has.
-	Full bool
 	// TakeOver, unless it is nil, asks the target to become the primary (FAILOVER). It is
 	// called once: without an error when the target has done so, otherwise with its
 	// refusal.

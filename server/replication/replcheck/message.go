@@ -11,7 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/replication/contenthash"
 )
 
-// A message is the argument of a PING in the replication stream, which older servers, Redis and Valkey ignore:
+// A message is the argument of a PING in the replication stream, which Redis and Valkey ignore:
 //
 //	lockstep-check/1 begin ID OFFSET TIME [KEY-ID ...]
 //	lockstep-check/1 sums ID OFFSET TIME BASE64

@@ -192,8 +192,7 @@ func (m *Machine) FollowOrigin() { m.outside = m.role == instance.RolePrimary }
 // FollowsOrigin reports whether writes belong to a server outside the cluster.
 func (m *Machine) FollowsOrigin() bool { return m.outside && m.ActingPrimary() }
 
-// Basis names the status of an instance on which an order was decided. The zero value is
-// for operators that do not name one (level 0 of the instance API).
+// Basis names the status of an instance on which an order was decided.
 type Basis struct {
 	BootID string
 	Seq    uint64
@@ -204,8 +203,6 @@ type Basis struct {
 func (m *Machine) timely(epoch uint64, b Basis, now time.Duration) Result {
 	madeAt, known := m.statuses.madeAt(b.Seq)
 	switch {
-	case b == Basis{}:
-		return Result{Outcome: Unchanged} // the sender cannot tell; refusing would leave it without any servers
 	case b.BootID != m.bootID:
 		return Result{Outdated, "this was decided about another process of this instance, which has ended"}
 	case epoch == m.roleEpoch && b.Seq <= m.assignedAt:

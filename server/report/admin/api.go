@@ -13,7 +13,6 @@ import (
 	"net"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -103,12 +102,11 @@ func serve(ctx context.Context, s *http.Server, l net.Listener, before func()) e
 	return nil
 }
 
-// handler states in every answer, refusals included, which requests this server
-// understands.
+// handler adds instance.LevelHeader to every answer, refusals included.
 func (a *API) handler() http.Handler {
 	paths := a.paths()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(instance.LevelHeader, strconv.Itoa(instance.Level))
+		w.Header().Set(instance.LevelHeader, instance.Level)
 		paths.ServeHTTP(w, r)
 	})
 }
@@ -157,11 +155,8 @@ func (a *API) status(w http.ResponseWriter, _ *http.Request) {
 func (a *API) watch(w http.ResponseWriter, r *http.Request) {
 	out := http.NewResponseController(w)
 	w.Header().Set("Content-Type", "application/x-ndjson")
-	lines := &instance.StreamEncoder{Deltas: r.Header.Get("Accept") == instance.DeltaStream}
-	lines.V3 = lines.Deltas && slices.Contains(r.Header.Values("Accept"), instance.DeltaStreamV3)
-	if lines.V3 {
-		w.Header().Set("Content-Type", instance.DeltaStreamV3)
-	} else if lines.Deltas {
+	lines := &instance.StreamEncoder{Deltas: slices.Contains(r.Header.Values("Accept"), instance.DeltaStream)}
+	if lines.Deltas {
 		w.Header().Set("Content-Type", instance.DeltaStream)
 	}
 	// The read deadline of the request must not end a stream that only writes.
@@ -275,9 +270,6 @@ func accept[R interface{ Validate() error }](a *API, k kind[R]) http.HandlerFunc
 				a.refuse(w, r, refusal)
 				return
 			}
-		}
-		if !instance.SaysWhoMayLogIn(r.Header.Get(instance.LevelHeader)) {
-			a.backend.ServeEverybody()
 		}
 		patience := reactorPatience
 		if k.patience != nil {

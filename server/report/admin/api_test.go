@@ -31,16 +31,15 @@ var (
 
 // fake is a server whose reactor is the test.
 type fake struct {
-	mu        sync.Mutex
-	status    instance.Status
-	changed   chan struct{}
-	seen      uint64
-	diskFull  bool
-	busy      bool // the reactor does not turn
-	ended     bool
-	everybody bool // an operator without users has asked for something
-	refusal   *instance.Error
-	applied   []any
+	mu       sync.Mutex
+	status   instance.Status
+	changed  chan struct{}
+	seen     uint64
+	diskFull bool
+	busy     bool // the reactor does not turn
+	ended    bool
+	refusal  *instance.Error
+	applied  []any
 }
 
 func newFake() *fake {
@@ -93,12 +92,6 @@ func (f *fake) Apply(ctx context.Context, request any) (*instance.Status, error)
 		return nil, refusal
 	}
 	return f.Status(), nil
-}
-
-func (f *fake) ServeEverybody() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.everybody = true
 }
 
 // publish changes the status.

@@ -33,9 +33,6 @@ type Backend interface {
 	// still carry out the request. The error is ErrShutDown when the server has ended. Refusals
 	// are *instance.Error.
 	Apply(ctx context.Context, request any) (*instance.Status, error)
-	// ServeEverybody is called when the operator sends a request that shows that it does not
-	// manage users. It does not block.
-	ServeEverybody()
 }
 
 // Counters are the numbers that the metrics report beside the status. All counts are since the

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -171,12 +170,8 @@ func BenchmarkKeysLatency(b *testing.B) {
 	b.ReportMetric(median(ratios), "p99/check's")
 }
 
-// BenchmarkLoadProfile compares the CPU time of pipelined GETs with that of a release without the profile, in short turns.
+// BenchmarkLoadProfile compares the CPU time of pipelined GETs with and without the profile, in short turns.
 func BenchmarkLoadProfile(b *testing.B) {
-	baseline := os.Getenv("LOCKSTEP_TEST_OLD_SERVER")
-	if baseline == "" {
-		b.Skip("needs a server of an old version: run make bench-insight")
-	}
 	const depth, batches, turns = 500, 100, 201
 	var request []byte
 	for i := range depth {
@@ -198,13 +193,11 @@ func BenchmarkLoadProfile(b *testing.B) {
 		})
 	}
 	program := rig.Program(b, "lockstep-server")
-	old, off, on := withFamilies(b, baseline, 3000), withFamilies(b, program, 3000), withFamilies(b, program, 3000)
-	var offRatios, onRatios []float64
+	off, on := withFamilies(b, program, 3000), withFamilies(b, program, 3000)
+	var ratios []float64
 	for range turns {
 		on.admin.Do("LOADPROFILE")
-		base := turn(old)
-		offRatios, onRatios = append(offRatios, turn(off)/base), append(onRatios, turn(on)/base)
+		ratios = append(ratios, turn(on)/turn(off))
 	}
-	b.ReportMetric(median(offRatios), "off/baseline")
-	b.ReportMetric(median(onRatios), "on/baseline")
+	b.ReportMetric(median(ratios), "on/off")
 }

@@ -148,6 +148,7 @@ func (s *standIn) Status() *instance.Status {
 		Users:  &instance.UsersState{Version: s.users}, Config: &instance.ConfigState{Version: s.config},
 		Memory: &instance.Memory{MaxBytes: 256 << 20},
 		Shard:  s.shardState(),
+		Disk:   &instance.Disk{Verdict: instance.DiskWorking},
 	}
 	switch {
 	case s.role == instance.RolePrimary:
@@ -197,8 +198,6 @@ func (s *standIn) RecordEpoch(epoch uint64, clusterUID string) error {
 	}
 	return nil
 }
-
-func (s *standIn) ServeEverybody() {}
 
 func (s *standIn) Apply(_ context.Context, request any) (*instance.Status, error) {
 	if err := s.apply(request); err != nil {

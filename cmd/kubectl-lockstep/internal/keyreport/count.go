@@ -82,7 +82,7 @@ func learn(ctx context.Context, targets []Target, options, known []string, progr
 		options = withGroups(slices.Concat(options, []string{"SAMPLE-OTHER", size}), known)
 	}
 	var samples []keypatterns.Sample
-	// A target that fails now is asked again, and reported then. A server of 0.7.0 refuses SAMPLE-OTHER, so its new keys stay in (other).
+	// A target that fails now is asked again, and reported then.
 	for _, result := range walkAll(ctx, targets, options, true, progress) {
 		samples = append(samples, samplesOf(result.reply)...)
 	}
@@ -184,8 +184,6 @@ func explain(err error) error {
 	var refusal console.Refusal
 	switch {
 	case !errors.As(err, &refusal):
-	case strings.HasPrefix(string(refusal), "ERR unknown command"):
-		return errors.New("its server is older than 0.7.0, and cannot count keys: update the image")
 	case strings.HasPrefix(string(refusal), "NOPERM"):
 		return errors.New("this user may not run KEYSTATS, which is @admin and @dangerous: give --login with one who may")
 	}

@@ -170,11 +170,11 @@ func TestCtrlCStopsTheWalk(t *testing.T) {
 }
 
 func TestRefusalsSayWhatToDo(t *testing.T) {
-	old := servertest.Start(t, "--rename-command", "keystats", "")
+	renamed := servertest.Start(t, "--rename-command", "keystats", "")
 	strict := servertest.Start(t)
 	strict.Client(t).Must("OK", "ACL", "SETUSER", "default", "-@dangerous")
-	r := count(t, Question{}, target("old", old, nothing), target("strict", strict, nothing))
-	mustMatch(t, r.Sources[0].Error+r.Sources[1].Error, "older than 0.7.0.*--login")
+	r := count(t, Question{}, target("renamed", renamed, nothing), target("strict", strict, nothing))
+	mustMatch(t, r.Sources[0].Error+r.Sources[1].Error, "unknown command.*--login")
 }
 
 func FuzzOnlyReportsAreRead(f *testing.F) {

@@ -182,7 +182,7 @@ func (l *lostWrites) listInstance(ctx context.Context, c *v1alpha1.LockstepClust
 	l.hangUps = append(l.hangUps, hangUp)
 	listing, err := server.Strings("REPLCHECK", "LOSTWRITES")
 	if _, refused := errors.AsType[console.Refusal](err); refused {
-		return fmt.Errorf("%w (this needs a server of 0.6.0 or later, and a user with +replcheck|lostwrites)", err)
+		return fmt.Errorf("%w (this needs a user with +replcheck|lostwrites)", err)
 	}
 	if err != nil {
 		return cmp.Or(hangUp(), err)

@@ -58,7 +58,7 @@ func Run(ctx context.Context, argv []string, streams genericiooptions.IOStreams)
 }
 
 func (p *plugin) execute(ctx context.Context, argv []string) int {
-	args := respell(argv[1:])
+	args := append([]string{}, argv[1:]...)                             // for nil, cobra would read os.Args
 	if strings.HasPrefix(filepath.Base(argv[0]), "kubectl_complete-") { // how kubectl asks a plugin for completions
 		args = slices.Insert(args, 0, cobra.ShellCompRequestCmd)
 	}
@@ -69,22 +69,6 @@ func (p *plugin) execute(ctx context.Context, argv []string) int {
 		return 1
 	}
 	return 0
-}
-
-// respell keeps the spellings of Go's flag package, which earlier releases accepted.
-func respell(args []string) []string {
-	out := append([]string{}, args...) // for nil, cobra would read os.Args
-	for i, arg := range out {
-		switch name, _, _ := strings.Cut(arg, "="); name {
-		case "--":
-			return out
-		case "-namespace", "-context", "-kubeconfig", "-writers-stopped", "-help":
-			out[i] = "-" + arg
-		case "--n", "--h":
-			out[i] = arg[1:]
-		}
-	}
-	return out
 }
 
 func (p *plugin) root() *cobra.Command {

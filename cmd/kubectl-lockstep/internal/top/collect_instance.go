@@ -282,8 +282,6 @@ func explain(err error, what string) string {
 		return "busy with a script"
 	case strings.HasPrefix(string(refusal), "NOPERM"):
 		return fmt.Sprintf("this user may not run %s: give --login with one who has @dangerous", what)
-	case strings.HasPrefix(string(refusal), "ERR unknown command"):
-		return fmt.Sprintf("this server is older than 0.7.0, and has no %s", what)
 	}
 	return err.Error()
 }

@@ -81,11 +81,8 @@ func (o *observations) diagnose(rows []Instance, now time.Time) []Finding {
 
 // diagnoseReplicas finds the trouble of replicas that the status calls ready.
 func (o *observations) diagnoseReplicas(primary string, rows []Instance, now time.Time) (findings []Finding) {
-	listed := o.instances[primary].latest().info
-	namesItsReplicas := listed["slave0"] == "" || listed["lockstep_link_instance_id0"] != "" // since 0.7.0
 	for _, row := range rows {
-		own := o.instances[row.Name]
-		if row.Name == primary || row.State != string(v1alpha1.MemberReady) || (own == nil && !namesItsReplicas) {
+		if row.Name == primary || row.State != string(v1alpha1.MemberReady) {
 			continue
 		}
 		finding, found := o.diagnoseScript(row.Name, now)

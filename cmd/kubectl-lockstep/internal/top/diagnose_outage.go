@@ -125,7 +125,7 @@ func (o *observations) diagnoseScript(name string, now time.Time) (_ Finding, fo
 	if script == nil {
 		return Finding{}, false
 	}
-	what := "a script" // all that a server before 0.8.0 says
+	what := "a script"
 	if script.command != "" {
 		what = fmt.Sprintf("a script that has run for %s: %s", display.Duration(script.took), o.spellCommand(script.slowEntry))
 	}

@@ -200,7 +200,7 @@ type position struct {
 
 // link is a replica as its primary sees it.
 type link struct {
-	instanceID string // empty before 0.7.0, and for a replica from outside
+	instanceID string // empty for a replica from outside
 	host       string
 	online     bool
 	offset     int64 // acknowledged
@@ -283,5 +283,5 @@ type namedCost struct {
 	name     string
 	database int64
 	cost
-	samples int64 // 0 before 0.8.0
+	samples int64
 }

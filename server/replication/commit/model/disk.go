@@ -96,11 +96,6 @@ func (d *Disk) SimulateCrash(c Crash, unsyncedKept int) {
 	d.memory, d.usesMemory = nil, false
 }
 
-// Suffer is the earlier name of SimulateCrash. Programs outside the module can call it through servertest.ModelDisk.
-//
-// Deprecated: use SimulateCrash.
-func (d *Disk) Suffer(c Crash, unsyncedKept int) { d.SimulateCrash(c, unsyncedKept) }
-
 // Read returns the base, the commands that follow the base in the files, and the position at which the commands end.
 func (d *Disk) Read() (base, commands []byte, end aof.Position) {
 	for _, r := range d.records {

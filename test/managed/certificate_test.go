@@ -17,23 +17,6 @@ import (
 	"github.com/lockstep-db/lockstep/test/internal/testoperator"
 )
 
-func TestAFullResyncCanBeAskedFor(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, longLease)
-	primary, replica := c.start("demo-1"), c.start("demo-2")
-	primary.promote(1, 1)
-	replica.follow(1, primary)
-	replica.until("a link", func(st *instance.Status) bool {
-		return st.Upstream != nil && st.Upstream.State == instance.LinkConnected
-	})
-	st := replica.status()
-	replica.must(replica.api.Follow(replica.ctx(), instance.FollowRequest{
-		Epoch: 1, BootID: st.BootID, StatusSeq: st.Seq, LeaseMillis: longLease,
-		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.Port}, ResyncFull: true,
-	}))
-	primary.Client(t).AwaitInfo("stats", "sync_full", "2")
-}
-
 func TestACertificateMayHaveOnlyAddresses(t *testing.T) {
 	public, private, _ := ed25519.GenerateKey(nil)
 	template := &x509.Certificate{IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, NotAfter: time.Now().Add(time.Hour)}
