@@ -30,7 +30,6 @@ type Instance interface {
 	Lease(context.Context, instance.LeaseRequest) (*instance.Status, error)
 	Terms(context.Context, instance.TermsRequest) (*instance.Status, error)
 	Handover(context.Context, instance.HandoverRequest) (*instance.Status, error)
-	Resize(context.Context, instance.WindowRequest) (*instance.Status, error)
 	Cutover(context.Context, instance.CutoverRequest) (*instance.Status, error)
 	Users(context.Context, instance.UsersRequest) (*instance.Status, error)
 	// Dial makes a new connection to the instance API's port and closes it.

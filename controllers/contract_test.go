@@ -174,7 +174,6 @@ func TestContractOfOrders(t *testing.T) {
 		instance.PathFollow:   instance.FollowRequest{Epoch: 4, BootID: "boot", StatusSeq: 1, ClusterUID: "uid", RepairAfter: "check"},
 		instance.PathTerms:    instance.TermsRequest{Epoch: 5, BootID: "boot", StatusSeq: 1, Members: 3, LeaseMillis: 800, Sync: sync},
 		instance.PathHandover: instance.HandoverRequest{Epoch: 6, TargetInstanceID: "other"},
-		instance.PathResize:   instance.WindowRequest{Epoch: 7, CapacityBytes: 1 << 20},
 		instance.PathCutover:  instance.CutoverRequest{Epoch: 8, Mode: instance.CutoverStopped},
 		instance.PathCheck:    instance.CheckRequest{Epoch: 9},
 	} {

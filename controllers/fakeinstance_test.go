@@ -612,16 +612,6 @@ func (c fakeConnection) Cutover(ctx context.Context, r instance.CutoverRequest) 
 	})
 }
 
-func (c fakeConnection) Resize(ctx context.Context, r instance.WindowRequest) (*instance.Status, error) {
-	return c.call(ctx, "resize", func(i *fakeInstance) *instance.Error {
-		if e := i.obey(r.Epoch); e != nil {
-			return e
-		}
-		i.capacity = r.CapacityBytes
-		return nil
-	})
-}
-
 func (c fakeConnection) Users(ctx context.Context, r instance.UsersRequest) (*instance.Status, error) {
 	return c.call(ctx, "users", func(i *fakeInstance) *instance.Error {
 		if e := i.obey(r.Epoch); e != nil {

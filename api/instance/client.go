@@ -140,11 +140,6 @@ func (c *Client) Handover(ctx context.Context, r HandoverRequest) (*Status, erro
 	return c.post(ctx, PathHandover, r)
 }
 
-// Resize sends a WindowRequest.
-func (c *Client) Resize(ctx context.Context, r WindowRequest) (*Status, error) {
-	return c.post(ctx, PathResize, r)
-}
-
 // Watch calls each with every status that the instance sends, until the context
 // ends, each returns an error (which Watch returns unchanged), the stream breaks,
 // or nothing has arrived for longer than silence; sensible values are above

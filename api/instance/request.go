@@ -15,7 +15,6 @@ const (
 	PathLease    = "/v1/lease"    // POST LeaseRequest    -> Status
 	PathTerms    = "/v1/terms"    // POST TermsRequest    -> Status
 	PathHandover = "/v1/handover" // POST HandoverRequest -> Status
-	PathResize   = "/v1/window"   // POST WindowRequest   -> Status
 	PathCutover  = "/v1/cutover"  // POST CutoverRequest  -> Status
 	PathUsers    = "/v1/users"    // POST UsersRequest    -> Status
 )
@@ -36,8 +35,7 @@ const WatchInterval = 500 * time.Millisecond
 //
 // The other requests may arrive in any order. A LeaseRequest grants time from when
 // its status was made, and changes nothing else. A repeated FenceRequest or
-// PromoteRequest changes nothing. The next status shows what a late WindowRequest
-// has changed, and the operator corrects it.
+// PromoteRequest changes nothing.
 
 // OrderLife is how old the status behind an order may be. It is longer than the
 // operator waits for an answer.
@@ -200,13 +198,6 @@ type HandoverRequest struct {
 
 // MaxPatienceMillis is the limit of PatienceMillis in any request. It leaves a deleted pod the time to save its data.
 const MaxPatienceMillis = 15_000
-
-// WindowRequest: change the size of the in-memory part of the window. The
-// newest bytes are kept.
-type WindowRequest struct {
-	Epoch         uint64 `json:"epoch"`
-	CapacityBytes int64  `json:"capacityBytes"` // 16 KiB or more
-}
 
 // Code names why a request was refused, so that nobody matches text.
 type Code string

@@ -13,7 +13,6 @@ const (
 	MaxLeaseMillis     = 60_000
 	MaxMembers         = 1_000
 	MaxHandoverMillis  = 500
-	MinWindowBytes     = 16 << 10
 	idLength           = 40
 	maxUIDLength       = 64 // Kubernetes makes them of 36
 	maxHostNameLength  = 253
@@ -148,17 +147,6 @@ func (r HandoverRequest) Validate() error {
 func validPatience(millis int64) error {
 	if millis < 0 || millis > MaxPatienceMillis {
 		return fmt.Errorf("patienceMillis %d: want 0 to %d", millis, MaxPatienceMillis)
-	}
-	return nil
-}
-
-// Validate returns which field is out of range; nil when none is.
-func (r WindowRequest) Validate() error {
-	if err := validEpoch(r.Epoch); err != nil {
-		return err
-	}
-	if r.CapacityBytes < MinWindowBytes {
-		return fmt.Errorf("capacityBytes %d: want %d or more", r.CapacityBytes, MinWindowBytes)
 	}
 	return nil
 }

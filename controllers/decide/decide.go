@@ -21,8 +21,6 @@ type Decision struct {
 	Follow []FollowOrder
 	// Withheld are instances that wait for their turn to take a full copy.
 	Withheld []string
-	// Resize are instances whose window does not have the size in the spec.
-	Resize []string
 	// Terms, when set, are the lease's terms to send to the primary.
 	Terms *Terms
 	// Voters, when set, is the new list to store; if Terms are set too, only after

@@ -301,17 +301,3 @@ func TestAnUpdateKeepsThePrimaryWhileRulesHaveAMistake(t *testing.T) {
 		}
 	}
 }
-
-// TestTheWindowOfAnOutdatedPodDoesNotGrow: a larger limit with a larger backlog filled all the old, small pods at once.
-func TestTheWindowOfAnOutdatedPodDoesNotGrow(t *testing.T) {
-	for has, want := range map[int64][]string{1 << 20: {"demo-2"}, 1 << 30: {"demo-1", "demo-2", "demo-3"}} {
-		c, obs := wellCluster()
-		outdated(&obs, "demo-2")
-		for _, m := range obs.Members {
-			m.View.Status.Window.CapacityBytes = has
-		}
-		if got := Decide(c, obs, testNow).Resize; !slices.Equal(got, want) {
-			t.Errorf("of windows with %d bytes it resizes %v, want %v", has, got, want)
-		}
-	}
-}

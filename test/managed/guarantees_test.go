@@ -442,17 +442,6 @@ func TestHealthFollowsTheRole(t *testing.T) {
 	})
 }
 
-func TestTheWindowIsResized(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, longLease)
-	m := c.start("demo-1")
-	m.promote(1, 1)
-	st := m.must(m.api.Resize(m.ctx(), instance.WindowRequest{Epoch: 1, CapacityBytes: 3 << 20}))
-	if st.Window.CapacityBytes != 3<<20 {
-		t.Errorf("window %+v", st.Window)
-	}
-}
-
 func TestWhatStopsTheStart(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, longLease)

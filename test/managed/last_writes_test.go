@@ -16,11 +16,15 @@ func TestWhatAKilledPrimaryHadAnsweredIsNotLost(t *testing.T) {
 	})
 }
 
-// TestOtherRequestsDoNotCostTheLastWrites: the operator also tells users and the size of the window
+// TestOtherRequestsDoNotCostTheLastWrites: the operator also tells users
 // while an election waits, and each request but a fence had the replica leave the link at once.
 func TestOtherRequestsDoNotCostTheLastWrites(t *testing.T) {
 	lastWritesSurvive(t, func(replica *member) (*instance.Status, error) {
-		return replica.api.Resize(replica.ctx(), instance.WindowRequest{Epoch: 2, CapacityBytes: 16 << 20})
+		st := replica.status()
+		return replica.api.Users(replica.ctx(), instance.UsersRequest{
+			Epoch: 2, BootID: st.BootID, StatusSeq: st.Seq, Version: "2", ReplicationPassword: "secret",
+			Users: []instance.User{{Name: instance.DefaultUser, NoPassword: true, Rules: []string{"~*", "+@all"}}},
+		})
 	})
 }
 

@@ -170,7 +170,6 @@ func (o *operator) Decided() {
 	if wrong := w.mutation.wrong; wrong != nil {
 		o.Decision = wrong(o.Cluster, o.Obs.Seeing(nil), o.Now())
 	}
-	o.Decision.Resize = nil // the backlog of a simulated server has one size
 	w.checkWatermarks(o.Decision, o.Cluster, o.Obs.Seeing(nil), o.Now())
 }
 

@@ -8,15 +8,14 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // originReadInterval is how often the operator reads the Secrets with an origin's credentials. The operator cannot watch
 // those Secrets.
 const originReadInterval = 10 * time.Second
 
-// Command carries out the parts of the last decision that do not change the primary: whom the replicas follow, the size of
-// the backlogs, the origin's settings, the voters and the lease's terms. Command also runs the consistency checks.
+// Command carries out the parts of the last decision that do not change the primary: whom the replicas follow,
+// the origin's settings, the voters and the lease's terms. Command also runs the consistency checks.
 func (d Driver) Command() error {
 	// A finding on the volume makes an instance save its old data before a full resync. An instance that does not know of
 	// its finding might discard that data, so the full resync waits until the finding is recorded.
@@ -24,7 +23,6 @@ func (d Driver) Command() error {
 	d.sendFollowOrders(slices.DeleteFunc(slices.Clone(d.Decision.Follow), func(order decide.FollowOrder) bool {
 		return order.Full && slices.Contains(unrecorded, order.Name)
 	}))
-	d.resizeBacklogs(d.Decision.Resize)
 	return errors.Join(d.syncOrigin(), d.updateQuorum(), d.runConsistencyChecks())
 }
 
@@ -60,20 +58,6 @@ func (d Driver) sendFollowOrders(orders []decide.FollowOrder) {
 // of the process that has answered a request.
 func (d Driver) updateViewIfSameBoot(name, boot string, change func(*decide.View)) {
 	d.Host.Note(name, func(c *Contact) { c.updateIfSameBoot(boot, change) })
-}
-
-// resizeBacklogs sets the in-memory replication backlog of the named instances to the size that the cluster should have.
-// The instance API calls the backlog a window.
-func (d Driver) resizeBacklogs(names []string) {
-	if len(names) == 0 {
-		return
-	}
-	request := instance.WindowRequest{Epoch: d.epoch(), CapacityBytes: desired.BacklogInMemory(d.Cluster)}
-	d.Host.Concurrently(len(names), func(i int) {
-		if _, err := d.Order(names[i], request, RequestTimeout); err != nil {
-			d.Host.Failed("resize the backlog of "+names[i], err)
-		}
-	})
 }
 
 // syncOrigin sends the primary the origin's settings if they have changed, as after a new password. The function does

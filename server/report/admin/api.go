@@ -121,7 +121,6 @@ func (a *API) paths() http.Handler {
 	mux.HandleFunc(instance.PathLease, only(http.MethodPost, accept(a, lease)))
 	mux.HandleFunc(instance.PathTerms, only(http.MethodPost, accept(a, terms)))
 	mux.HandleFunc(instance.PathHandover, only(http.MethodPost, accept(a, handover)))
-	mux.HandleFunc(instance.PathResize, only(http.MethodPost, accept(a, resize)))
 	mux.HandleFunc(instance.PathCutover, only(http.MethodPost, accept(a, cutover)))
 	mux.HandleFunc(instance.PathUsers, only(http.MethodPost, accept(a, users)))
 	mux.HandleFunc(instance.PathConfig, only(http.MethodPost, accept(a, configure)))
@@ -234,7 +233,6 @@ var (
 	follow    = kind[instance.FollowRequest]{epoch: func(r instance.FollowRequest) uint64 { return r.Epoch }}
 	lease     = kind[instance.LeaseRequest]{epoch: func(r instance.LeaseRequest) uint64 { return r.Epoch }}
 	terms     = kind[instance.TermsRequest]{epoch: func(r instance.TermsRequest) uint64 { return r.Epoch }}
-	resize    = kind[instance.WindowRequest]{epoch: func(r instance.WindowRequest) uint64 { return r.Epoch }}
 	configure = kind[instance.ConfigRequest]{epoch: func(r instance.ConfigRequest) uint64 { return r.Epoch }}
 	compare   = kind[instance.CheckRequest]{epoch: func(r instance.CheckRequest) uint64 { return r.Epoch }}
 	record    = kind[instance.RecordRequest]{patience: func(instance.RecordRequest) time.Duration { return diskPatience }}

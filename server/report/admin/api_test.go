@@ -173,9 +173,6 @@ func TestEveryRequestArrives(t *testing.T) {
 		{instance.HandoverRequest{Epoch: 4, BootID: id, StatusSeq: 9, TargetInstanceID: id, TimeoutMillis: 500}, func() (*instance.Status, error) {
 			return c.Handover(ctx, instance.HandoverRequest{Epoch: 4, BootID: id, StatusSeq: 9, TargetInstanceID: id, TimeoutMillis: 500})
 		}},
-		{instance.WindowRequest{Epoch: 4, CapacityBytes: 1 << 20}, func() (*instance.Status, error) {
-			return c.Resize(ctx, instance.WindowRequest{Epoch: 4, CapacityBytes: 1 << 20})
-		}},
 		{instance.UsersRequest{Epoch: 4, BootID: id, StatusSeq: 9, Version: "1", Users: []instance.User{{Name: "a"}}, ReplicationPassword: "r"}, func() (*instance.Status, error) {
 			return c.Users(ctx, instance.UsersRequest{Epoch: 4, BootID: id, StatusSeq: 9, Version: "1", Users: []instance.User{{Name: "a"}}, ReplicationPassword: "r"})
 		}},
@@ -288,7 +285,6 @@ func TestMalformedRequestsAreExplained(t *testing.T) {
 		{"a source without a port", "POST", instance.PathFollow, `{"epoch":1,"bootID":"` + id + `","statusSeq":4,"leaseMillis":2000,"primary":{"host":"a","port":1},"source":{"host":"b"}}`, 400, "source.port 0"},
 		{"a long handover", "POST", instance.PathHandover, `{"epoch":1,"bootID":"` + id + `","statusSeq":4,"targetInstanceID":"` + id + `","timeoutMillis":501}`, 400, "timeoutMillis 501: want 1 to 500"},
 		{"a target that is no ID", "POST", instance.PathHandover, `{"epoch":1,"bootID":"` + id + `","statusSeq":4,"targetInstanceID":"demo-2","timeoutMillis":100}`, 400, `targetInstanceID "demo-2": want 40 hex digits`},
-		{"a small window", "POST", instance.PathResize, `{"epoch":1,"capacityBytes":1024}`, 400, "capacityBytes 1024: want 16384 or more"},
 		{"a user with a space", "POST", instance.PathUsers, `{"bootID":"` + id + `","statusSeq":4,"version":"1","replicationPassword":"r","users":[{"name":"a b"}]}`, 400, `users[0].name "a b": want a name without spaces`},
 		{"a user twice", "POST", instance.PathUsers, `{"bootID":"` + id + `","statusSeq":4,"version":"1","replicationPassword":"r","users":[{"name":"a"},{"name":"a"}]}`, 400, `users[1].name "a": there is another user`},
 		{"a password that is no hash", "POST", instance.PathUsers, `{"bootID":"` + id + `","statusSeq":4,"version":"1","replicationPassword":"r","users":[{"name":"a","passwords":["secret"]}]}`, 400, "users[0].passwords[0]: want a SHA-256 hash"},

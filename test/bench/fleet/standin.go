@@ -228,8 +228,6 @@ func (s *standIn) apply(request any) error {
 		s.yieldedIn = r.Epoch
 	case instance.TermsRequest:
 		s.lease = instance.Lease{Members: r.Members, DurationMillis: r.LeaseMillis}
-	case instance.WindowRequest:
-		s.backlog = r.CapacityBytes
 	case instance.UsersRequest:
 		s.users = r.Version
 	case instance.ConfigRequest:

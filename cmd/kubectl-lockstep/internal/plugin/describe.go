@@ -212,7 +212,7 @@ func window(lasts string, bytes *int64) string {
 	if bytes == nil {
 		return text
 	}
-	return fmt.Sprintf("%s (%s MiB)", text, strings.TrimSuffix(fmt.Sprintf("%.1f", float64(*bytes)/(1<<20)), ".0"))
+	return fmt.Sprintf("%s (%s)", text, human.Bytes(*bytes))
 }
 
 // windowInWords rounds a long window: it is an estimate from the present write rate,
