@@ -1,36 +1,30 @@
-# Against earlier releases.
+# Against releases.
 
-# The newest first.
-RELEASED = 20fbb563 ca67115f d3c02946 c41b6082 104309af 3b3996ba fca52b6a
-# The releases that have lockstep-archiver.
-ARCHIVING = $(filter-out fca52b6a,$(RELEASED))
-# The releases that compress their links: one for each format of the frames.
-COMPRESSING = c41b6082 104309af
-# The last version whose servers refuse fields that they do not know, and the last without passwords.
-OLD_VERSION = 7df572e
-OPEN_VERSION = 4adef77
+# The last release, 0.8.0, is the only one that tests run. The others have left their data in test/compat/testdata.
+RELEASED = 14732125
 
 ##@ Stages of CI, some of which need root
 .PHONY: test-compat
-test-compat: ## Whatever was released is still there, and its data directories and archives open whole
-	$(GO_TEST) ./test/compat -releases
+test-compat: ## The stored data of every release opens whole, and what the last release offered is still there
+	$(WITH_APISERVER) $(GO_TEST) ./test/compat -release
 
 .PHONY: test-upgrade-short
-test-upgrade-short: ## A cluster of the last release gets the present operator and image under writes
+test-upgrade-short: ## A cluster of the last release is upgraded and rolled back under writes, and admits nobody without a password
 	@mkdir -p dist/stages
-	$(call e2e-stage,ROUTING_DELAY=3s UPGRADE_FROM=$(firstword $(RELEASED)) hack/e2e -test.run '^TestUpgradeOfOneCluster$$')
+	$(call e2e-stage,ROUTING_DELAY=3s UPGRADE_FROM=$(RELEASED) hack/e2e -test.run '^TestUpgradeOfOneCluster$$')
 
 ##@ Long runs that need root
 .PHONY: test-upgrade
-test-upgrade: ## Clusters and a set of the last releases get the present operator and image under writes; requests to older servers
-	old=$$(hack/released $(OLD_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" go test -run OldServers ./test/managed
-	$(WITH_APISERVER) old=$$(hack/released $(OPEN_VERSION)) && LOCKSTEP_TEST_OLD_SERVER="$$old/bin/lockstep-server" \
-		go test -run Upgrade ./test/control
-	$(WITH_APISERVER) for release in $(COMPRESSING); do old=$$(hack/released $$release); \
-		LOCKSTEP_TEST_COMPRESSING_SERVER="$$old/bin/lockstep-server" go test -run OverCompressedLinks ./test/control; done
-	for release in $(RELEASED); do UPGRADE_FROM=$$release hack/e2e -test.run '^TestUpgrade$$'; done
+test-upgrade: ## Clusters and a set of the last release get the present operator and image under writes
+	UPGRADE_FROM=$(RELEASED) hack/e2e -test.run '^TestUpgrade$$'
 
-BASELINE ?= $(firstword $(RELEASED))
+##@ Generators and tools
+.PHONY: stored-data
+stored-data: ## The programs of the commit RELEASE write its data into test/compat/testdata, once
+	$(if $(RELEASE),,$(error name the release, as in: make stored-data RELEASE=$(RELEASED)))
+	$(WITH_APISERVER) go test -count=1 -pgo=off -run '^TestStored' ./test/compat -write $(RELEASE)
+
+BASELINE ?= $(RELEASED)
 # A profile fits the code that it was taken of. PGO=auto is fair after `make profile`.
 PGO ?= off
 

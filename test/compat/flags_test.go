@@ -38,7 +38,7 @@ func TestFlags(t *testing.T) {
 	for _, line := range []string{"lockstep-server --seed", "lockstep-server check", "lockstep-operator", "lockstep-copy", "lockstep-archiver", "kubectl-lockstep"} {
 		t.Run(line, func(t *testing.T) {
 			words, then, now := strings.Fields(line), surface{}, surface{}
-			then.addHelp(t, releasedProgram(t, releases[0], words[0]), words[1:])
+			then.addHelp(t, lastRelease(t).program(t, words[0]), words[1:])
 			now.addHelp(t, rig.Program(t, words[0]), words[1:])
 			then.keptIn(t, now)
 		})

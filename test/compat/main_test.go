@@ -12,64 +12,41 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/internal/testoperator"
 )
 
-// releases are the commits that were released, the newest first.
-var releases = []string{"20fbb563", "ca67115f", "d3c02946", "c41b6082", "104309af", "3b3996ba", "fca52b6a", "7df572e"}
-
-// The releases that first had a feature.
-const (
-	firstWithAOF         = "fca52b6a"
-	firstWithArchives    = "3b3996ba"
-	firstWithShards      = "104309af"
-	firstWithCompression = "104309af"
-	firstWithChecks      = "c41b6082"
-	firstWithCopyRecords = "d3c02946"
-)
-
-// since returns a release and all later ones, so that a new release joins every test by its entry in releases.
-func since(first string) []string { return releases[:slices.Index(releases, first)+1] }
-
-// forReleasesSince runs a test for a release and for each later one.
-func forReleasesSince(t *testing.T, first string, test func(t *testing.T, commit string)) {
-	t.Helper()
-	for _, commit := range since(first) {
-		t.Run(commit, func(t *testing.T) {
-			t.Parallel()
-			test(t, commit)
-		})
-	}
-}
-
-var withReleases = flag.Bool("releases", false, "build earlier releases, which can outlast go test's default time limit")
+var withRelease = flag.Bool("release", false, "build the last release, and compare the present code with it")
 
 // present is the root of this clone.
 const present = "../.."
 
 func TestMain(m *testing.M) { servertest.Main(m) }
 
-func needCommit(t *testing.T, commit string) {
+// lastRelease returns the only release that tests run. It skips the test unless that release may be built.
+func lastRelease(t *testing.T) release {
 	t.Helper()
-	if exec.Command("git", "cat-file", "-e", commit).Run() != nil {
-		t.Skipf("this clone does not have %s: run git fetch --unshallow", commit)
+	if !*withRelease {
+		t.Skip("builds the last release: run make test-compat")
 	}
+	return releases[0]
 }
 
-// released returns the root of a release's source, which has its server in bin/.
-func released(t *testing.T, commit string) string {
+// source returns the root of the release's source.
+func (r release) source(t *testing.T) string {
 	t.Helper()
-	if !*withReleases {
-		t.Skip("builds earlier releases: run make test-compat")
-	}
-	needCommit(t, commit)
-	return run(t, present, "hack/released", commit)
+	return run(t, present, "hack/released", string(r))
 }
 
-// releasedProgram returns the path of one of a release's programs.
-func releasedProgram(t *testing.T, commit, name string) string {
+// program builds one of the release's programs, and returns its path.
+func (r release) program(t *testing.T, name string) string {
 	t.Helper()
-	released(t, commit)
-	return filepath.Join(run(t, present, "hack/released", commit, name), "bin", name)
+	return filepath.Join(run(t, present, "hack/released", string(r), name), "bin", name)
+}
+
+// server launches the release's server.
+func (r release) server(t *testing.T) testoperator.Launcher {
+	t.Helper()
+	return testoperator.Binary(r.program(t, "lockstep-server"))
 }
 
 func run(t *testing.T, dir, program string, args ...string) string {
@@ -91,6 +68,13 @@ func read(t *testing.T, path ...string) []byte {
 		t.Fatal(err)
 	}
 	return content
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // surface is a set of facts that programs can rely on.

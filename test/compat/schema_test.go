@@ -123,13 +123,13 @@ func TestCRDFields(t *testing.T) {
 		}
 		return all
 	}
-	for _, narrowing := range versions(released(t, releases[0])).narrowings(versions(present), "") {
+	for _, narrowing := range versions(lastRelease(t).source(t)).narrowings(versions(present), "") {
 		t.Error(narrowing)
 	}
 }
 
 func TestChartValues(t *testing.T) {
-	root := released(t, releases[0])
+	root := lastRelease(t).source(t)
 	values := func(root string) *schema {
 		return decode[*schema](t, read(t, root, "charts/lockstep/values.schema.json"))
 	}

@@ -41,7 +41,7 @@ func archiveShard(t *testing.T, program, location string, s *shards.Shard) *shar
 		SnapshotOnPrimary: true, Set: control.Set{Name: "big", ID: "one"},
 	}
 	a.Process = rig.Start(t, exec.Command(program, "run", "--to", filepath.Join(location, s.Name), "--archive", "one-"+s.Name,
-		"--interval", "100ms", "--listen", a.client.Address, "--tls-dir", certs), "")
+		"--interval", "100ms", "--retention", "0", "--listen", a.client.Address, "--tls-dir", certs), "")
 	a.awaitCurrent(time.Now())
 	return a
 }
@@ -60,65 +60,84 @@ func (a *shardArchiver) awaitCurrent(at time.Time) {
 	})
 }
 
-// Released servers and archivers record a set through a move. The present archiver restores the time of each
-// step, both before and after it has continued the archives.
-func TestTheArchivesOfASetOpenWholeAndAreContinued(t *testing.T) {
-	forReleasesSince(t, firstWithShards, openAndContinueSetArchives)
+// storedSetArchives describes the archives of a set, and the directories of its shards.
+type storedSetArchives struct {
+	Times  map[string]string // by the value that all keys had then
+	Shards []storedShard
 }
 
-func openAndContinueSetArchives(t *testing.T, commit string) {
-	old, now, location := releasedProgram(t, commit, control.Program), rig.Program(t, control.Program), t.TempDir()
-	set := shards.StartManaged(t, shards.Options{Program: releasedServer(t, commit), AOF: true})
-	times := map[string]string{} // by the value that all keys had then
-	record := func(program string, write func(mark func(value string))) {
-		archivers := []*shardArchiver{archiveShard(t, program, location, set.Shards[0]), archiveShard(t, program, location, set.Shards[1])}
-		write(func(value string) {
-			fillSet(t, set, value)
-			at := afterAllWrites(set)
-			for _, a := range archivers {
-				a.awaitCurrent(at)
-			}
-			times[value] = "--until=" + at.Format(time.RFC3339Nano)
-		})
-		for _, a := range archivers {
-			a.Stop(t)
+// record archives a set while write runs. mark gives all keys a value, and notes the time.
+func (a storedSetArchives) record(t *testing.T, program, location string, set *shards.Managed, write func(mark func(value string))) {
+	archivers := []*shardArchiver{archiveShard(t, program, location, set.Shards[0]), archiveShard(t, program, location, set.Shards[1])}
+	write(func(value string) {
+		fillSet(t, set, value)
+		at := afterAllWrites(set)
+		for _, archiver := range archivers {
+			archiver.awaitCurrent(at)
 		}
+		a.Times[value] = at.UTC().Format(time.RFC3339Nano)
+	})
+	for _, archiver := range archivers {
+		archiver.Stop(t)
 	}
-	restoreAll := func(t *testing.T) {
-		for _, s := range set.Shards {
-			run(t, present, now, "verify", "--from", filepath.Join(location, s.Name))
-		}
-		for value, until := range times {
-			run(t, present, now, "plan", "--from", location, "--set=big", until)
-			into := servertest.Start(t)
-			run(t, present, now, "restore-keys", "--from", location, "--set=big", until, "--match=*", "--into=redis://"+into.Addr)
-			c := into.Client(t)
-			c.Must(fmt.Sprint(shardKeys), "DBSIZE")
-			for i := range shardKeys {
-				c.Must(value, "GET", fmt.Sprint("key", i))
-			}
-			for _, s := range set.Shards { // as the operator restores a set
-				dir := t.TempDir()
-				run(t, present, now, "restore", "--from", filepath.Join(location, s.Name), "--shard-of=one", until, dir)
-				restored := servertest.Start(t, "--dir", dir, "--appendonly", "yes").Client(t)
-				restored.Must(value, "GET", keyThatStays(set, s))
-			}
-		}
-	}
+}
 
-	record(old, func(mark func(string)) {
+func writeSetArchives(t *testing.T, r release, dir string) storedSetArchives {
+	set, a := releasedSet(t, r, true), storedSetArchives{Times: map[string]string{}}
+	a.record(t, r.program(t, control.Program), filepath.Join(dir, "location"), set, func(mark func(string)) {
 		move := set.Plan(set.Shards[0], set.Shards[1], moving)
 		for _, step := range moveSteps {
 			step.take(move)
 			mark(step.name)
 		}
 	})
-	t.Run("as released", restoreAll)
-	record(now, func(mark func(string)) {
-		set.Move(set.Shards[1], set.Shards[0], moving)
-		mark("moved back")
+	a.Shards = storeSet(t, set, dir)
+	return a
+}
+
+// The archives follow a set through a move. The present archiver restores the time of each step, both before and
+// after it has continued the archives.
+func TestStoredArchivesOfASetOpenWholeAndAreContinued(t *testing.T) {
+	if testing.Short() {
+		t.Skip("restores many times: run make test-compat")
+	}
+	forReleasesSince(t, firstWithShards, func(t *testing.T, r release) {
+		dir, a := stored(t, r, "set-archives", writeSetArchives)
+		location, set := filepath.Join(dir, "location"), shards.StartManaged(t, shards.Options{AOF: true})
+		set.Plan(set.Shards[0], set.Shards[1], moving) // takes the ID of the stored move
+		resumeSet(t, set, dir, a.Shards)
+		t.Run("as released", func(t *testing.T) { a.restoreAll(t, location, set) })
+		a.record(t, rig.Program(t, control.Program), location, set, func(mark func(string)) {
+			set.Move(set.Shards[1], set.Shards[0], moving)
+			mark("moved back")
+		})
+		t.Run("continued", func(t *testing.T) { a.restoreAll(t, location, set) })
 	})
-	t.Run("continued", restoreAll)
+}
+
+func (a storedSetArchives) restoreAll(t *testing.T, location string, set *shards.Managed) {
+	archiver := rig.Program(t, control.Program)
+	if len(a.Times) < len(moveSteps) {
+		t.Fatalf("the times are %v, want one for each step", a.Times)
+	}
+	for _, s := range set.Shards {
+		run(t, present, archiver, "verify", "--from", filepath.Join(location, s.Name))
+	}
+	for value, at := range a.Times {
+		until, into := "--until="+at, servertest.Start(t)
+		run(t, present, archiver, "plan", "--from", location, "--set=big", until)
+		run(t, present, archiver, "restore-keys", "--from", location, "--set=big", until, "--match=*", "--into=redis://"+into.Addr)
+		c := into.Client(t)
+		c.Must(fmt.Sprint(shardKeys), "DBSIZE")
+		for i := range shardKeys {
+			c.Must(value, "GET", fmt.Sprint("key", i))
+		}
+		for _, s := range set.Shards { // as the operator restores a set
+			dir := t.TempDir()
+			run(t, present, archiver, "restore", "--from", filepath.Join(location, s.Name), "--shard-of=one", until, dir)
+			servertest.Start(t, "--dir", dir, "--appendonly", "yes").Client(t).Must(value, "GET", keyThatStays(set, s))
+		}
+	}
 }
 
 // afterAllWrites returns a time that is later than every timestamp in a set's streams. A step of a move puts a stream's

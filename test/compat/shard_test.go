@@ -1,49 +1,22 @@
 package compat
 
 import (
-	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
-	"github.com/lockstep-db/lockstep/server/disk/rdb"
-	"github.com/lockstep-db/lockstep/server/disk/snapshot"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/internal/shards"
 )
 
-// They would drop the ledger, and serve hidden keys. The first release reads no note of a snapshot, so only
-// the operator keeps it out of a shard.
-func TestReleasesRefuseTheSnapshotOfAShard(t *testing.T) {
-	header := snapshot.Header{Ledger: "1 Assigned 0-99 - 0-99@1"}
-	file, dir := header.Append(nil), t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "dump.rdb"), rdb.AppendEOF(file, rdb.Checksum(0, file)), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := servertest.TryStart(t, "--dir", dir); err != nil {
-		t.Fatal(err)
-	}
-	for _, commit := range []string{"3b3996ba", "fca52b6a"} {
-		program := releasedServer(t, commit)
-		ctx, cancel := context.WithTimeout(t.Context(), servertest.Deadline)
-		output, err := exec.CommandContext(ctx, program, "--dir", dir, "--bind", "127.0.0.1", "--port", strconv.Itoa(servertest.FreePort(t))).CombinedOutput()
-		cancel()
-		if err == nil || !strings.Contains(string(output), "a note about") {
-			t.Errorf("%s: %v\n%s", commit, err, output)
-		}
-	}
-}
-
 const (
 	// moving is half of the slots of the first shard.
 	moving    = "0-4095"
-	shardKeys = 500
+	shardKeys = 100
 )
 
 // moveSteps are the steps of a move, in order. Each leaves other ledgers, and other keys that clients must not see.
@@ -89,75 +62,127 @@ func setHas(t *testing.T, set *shards.Managed, value string) {
 	}
 }
 
-// Released servers stop at each step of a move. Present ones open their directories, and finish or undo the move.
-func TestTheDataDirectoriesOfShardsOpenWhole(t *testing.T) {
-	forReleasesSince(t, firstWithShards, openShardDirectories)
+// storedShard is what an operator would know of a shard whose directory is stored.
+type storedShard struct {
+	Epoch           uint64
+	Slots           string
+	Floor, Position int64
 }
 
-func openShardDirectories(t *testing.T, commit string) {
-	program := releasedServer(t, commit)
-	for _, form := range []struct {
-		name    string
-		aof     bool
-		persist func(*servertest.Client)
-	}{
-		{"AOF", true, func(*servertest.Client) {}},
-		{"rewritten AOF", true, func(c *servertest.Client) {
-			before, _ := strconv.Atoi(c.Info("persistence")["aof_rewrites"]) // a wrong number fails the wait
-			c.Do("BGREWRITEAOF")
-			c.AwaitInfo("persistence", "aof_rewrites", fmt.Sprint(before+1))
-			c.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
-		}},
-		{"snapshot", false, func(c *servertest.Client) { c.Must("OK", "SAVE") }},
-	} {
-		for last, step := range moveSteps {
-			t.Run(form.name+"/"+step.name, func(t *testing.T) {
-				set := shards.StartManaged(t, shards.Options{Program: program, AOF: form.aof, Directives: []string{"--lockstep-shared-memory", sharedMemory(t)}})
-				fillSet(t, set, "released")
-				move := set.Plan(set.Shards[0], set.Shards[1], moving)
-				for _, step := range moveSteps[:last+1] {
-					step.take(move)
-				}
-				ledgers := map[*shards.Shard]slots.Position{}
-				for _, s := range set.Shards {
-					ledgers[s] = s.Primary.Ledger().Position()
-					form.persist(s.Client())
-				}
-				for _, s := range set.Shards {
-					s.Primary.Kill()
-				}
+// releasedSet starts two shards of a release. Without shared memory, a killed server leaves all writes in its directory.
+func releasedSet(t *testing.T, r release, aof bool) *shards.Managed {
+	t.Helper()
+	directives := []string{"--lockstep-shared-memory", ""}
+	return shards.StartManaged(t, shards.Options{Program: r.program(t, "lockstep-server"), AOF: aof, Directives: directives})
+}
 
-				set.Upgrade("")
-				for range 2 { // the second start finds what the first has made of it
-					for _, s := range set.Shards {
-						s.Primary.Restart()
-						s.Failover()
-						if got := s.Primary.Ledger(); got.Position() != ledgers[s] {
-							t.Fatalf("%s has the ledger %v, want the position %v", s.Name, got, ledgers[s])
-						}
-					}
-				}
-				switch step.name {
-				case "copied", "leaving", "taken":
-					if undone := move.Undo(); undone == (step.name == "taken") {
-						t.Errorf("the move was undone: %v", undone)
-					}
-				case "settled":
-					move.Drop()
-				}
-				setHas(t, set, "released")
-			})
+// storeSet kills the servers, and copies their directories into dir.
+func storeSet(t *testing.T, set *shards.Managed, dir string) (all []storedShard) {
+	t.Helper()
+	for _, s := range set.Shards {
+		all = append(all, storedShard{s.Epoch, s.Slots.String(), s.Floor, int64(s.Primary.Ledger().Position())})
+	}
+	for _, s := range set.Shards {
+		s.Primary.Kill()
+		must(t, os.CopyFS(filepath.Join(dir, s.Name), os.DirFS(s.Primary.Dir)))
+	}
+	return all
+}
+
+// resumeSet restarts the servers of a new set on the directories that storeSet has copied.
+func resumeSet(t *testing.T, set *shards.Managed, dir string, all []storedShard) {
+	t.Helper()
+	for i, s := range set.Shards {
+		served, err := slots.ParseSet(all[i].Slots)
+		must(t, err)
+		s.Primary.Kill()
+		s.Primary.Dir, s.Epoch, s.Floor, s.Slots = filepath.Join(dir, s.Name), all[i].Epoch, all[i].Floor, served
+	}
+	for i, s := range set.Shards {
+		s.Primary.Restart()
+		s.Failover()
+		if got := s.Primary.Ledger(); int64(got.Position()) != all[i].Position {
+			t.Fatalf("%s has the ledger %v, want the position %d", s.Name, got, all[i].Position)
+		}
+		all[i].Epoch = s.Epoch
+	}
+}
+
+// shardForms are the ways in which a shard's keys and ledger are on its disk.
+var shardForms = []struct {
+	name    string
+	aof     bool
+	persist func(*servertest.Client)
+}{
+	{"aof", true, func(*servertest.Client) {}},
+	{"rewritten", true, rewriteAOF},
+	{"snapshot", false, func(c *servertest.Client) { c.Must("OK", "SAVE") }},
+}
+
+func rewriteAOF(c *servertest.Client) {
+	before, _ := strconv.Atoi(c.Info("persistence")["aof_rewrites"]) // a wrong number fails the wait
+	c.Do("BGREWRITEAOF")
+	c.AwaitInfo("persistence", "aof_rewrites", fmt.Sprint(before+1))
+	c.AwaitInfo("persistence", "aof_rewrite_in_progress", "0")
+}
+
+// writeShards stops a move at each step, in each form. The result is by folder.
+func writeShards(t *testing.T, r release, dir string) map[string][]storedShard {
+	sets := map[string][]storedShard{}
+	for _, form := range shardForms {
+		for last, step := range moveSteps {
+			set, folder := releasedSet(t, r, form.aof), form.name+"/"+step.name
+			fillSet(t, set, "released")
+			move := set.Plan(set.Shards[0], set.Shards[1], moving)
+			for _, step := range moveSteps[:last+1] {
+				step.take(move)
+			}
+			for _, s := range set.Shards {
+				form.persist(s.Client())
+			}
+			sets[folder] = storeSet(t, set, filepath.Join(dir, folder))
 		}
 	}
+	return sets
+}
+
+// Present servers open the directories of each step of a move, and finish or undo the move.
+func TestStoredShardsOpenWhole(t *testing.T) {
+	forReleasesSince(t, firstWithShards, func(t *testing.T, r release) {
+		dir, sets := stored(t, r, "shards", writeShards)
+		for _, form := range shardForms {
+			for _, step := range moveSteps {
+				if testing.Short() && step.name != "leaving" {
+					continue
+				}
+				folder := form.name + "/" + step.name
+				t.Run(folder, func(t *testing.T) { endStoredMove(t, filepath.Join(dir, folder), sets[folder], form.aof, step.name) })
+			}
+		}
+	})
+}
+
+func endStoredMove(t *testing.T, dir string, all []storedShard, aof bool, step string) {
+	set := shards.StartManaged(t, shards.Options{AOF: aof})
+	move := set.Plan(set.Shards[0], set.Shards[1], moving) // a new set gives it the ID and the epochs that the stored move has
+
+	for range 2 { // the second start finds what the first has made of the directories
+		resumeSet(t, set, dir, all)
+	}
+	switch step {
+	case "copied", "leaving", "taken":
+		if undone := move.Undo(); undone == (step == "taken") {
+			t.Errorf("the move was undone: %v", undone)
+		}
+	case "settled":
+		move.Drop()
+	}
+	setHas(t, set, "released")
 }
 
 // During a rolling update, source and target of a move run different versions.
 func TestSlotsMoveBetweenReleasedAndPresentServers(t *testing.T) {
-	forReleasesSince(t, firstWithShards, moveSlotsBetweenVersions)
-}
-
-func moveSlotsBetweenVersions(t *testing.T, commit string) {
-	set := shards.StartManaged(t, shards.Options{Program: releasedServer(t, commit), Shards: 1})
+	set := shards.StartManaged(t, shards.Options{Program: lastRelease(t).program(t, "lockstep-server"), Shards: 1})
 	fillSet(t, set, "released")
 	set.Upgrade("")
 	old, now := set.Shards[0], set.AddShard()

@@ -89,7 +89,40 @@ func TestWhatTheCodeDeclares(t *testing.T) {
 				}
 				return s
 			}
-			declared(released(t, releases[0])).keptIn(t, declared(present))
+			declared(lastRelease(t).source(t)).keptIn(t, declared(present))
 		})
 	}
+}
+
+var annotationOrReason = regexp.MustCompile(`^lockstep\.dev/|^[A-Z]`)
+
+// Annotations, labels, conditions and reasons are constants. Those count that the release's manual shows, whatever their Go names.
+func TestAnnotationsAndReasons(t *testing.T) {
+	root := lastRelease(t).source(t)
+	var manual strings.Builder
+	for _, pattern := range []string{"docs/*.md", "docs/reference/*.md"} {
+		pages, _ := filepath.Glob(filepath.Join(root, pattern)) // the pattern is valid
+		for _, page := range pages {
+			manual.Write(read(t, page))
+		}
+	}
+	shown := func(root string) surface {
+		s := surface{}
+		for _, dir := range []string{"api/v1alpha1", "controllers"} {
+			inspect(t, filepath.Join(root, dir), func(n ast.Node) {
+				if constants, ok := n.(*ast.GenDecl); ok && constants.Tok == token.CONST {
+					for _, value := range names(constants) {
+						if annotationOrReason.MatchString(value) && strings.Contains(manual.String(), "`"+value) {
+							s.add("%s", value)
+						}
+					}
+				}
+			})
+		}
+		return s
+	}
+	then := shown(root)
+	delete(then, "ChecksUnsupported") // only servers before 0.4.0 gave that reason
+	delete(then, "InstanceMissing")   // and only the operator 0.6.0 this one
+	then.keptIn(t, shown(present))
 }
