@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
@@ -10,27 +11,26 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/test/chaos"
 )
 
-// TestUpgrade finds the operator of a release installed, and upgrades it as a user does. A cluster that keeps
+// TestUpgrade finds the operator of the last release installed, and upgrades it as a user does. A cluster that keeps
 // the released servers still fails over, and a set still moves slots.
 func TestUpgrade(t *testing.T) {
 	image := upgradeImage(t, "test-upgrade")
 	released := operatorLeader(t).Spec.Containers[0].Image
-	pinned := newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) {
-		lc.Spec.Image = released
-		lc.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: *quantity("1Gi")} // which a new cluster divides otherwise
-	})
+	pinned := newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Image = released })
 	clusters := map[*cluster]string{ // with the image that each is to end with
 		newCluster(t, "upgrade-async", nil): image,
 		newCluster(t, "upgrade-quorum", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum }): image,
 		pinned: released,
 	}
-	writers := map[*cluster]*chaos.Writer{}
+	writers, probers := map[*cluster]*chaos.Writer{}, map[*cluster]*prober{}
 	for c := range clusters {
+		probers[c] = c.startProber()
 		writers[c] = chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: c.name})
 		c.waitWrites(writers[c], steady)
 	}
@@ -59,22 +59,93 @@ func TestUpgrade(t *testing.T) {
 	checkSet(image)
 	pinned.loseAndRecover(fault{name: "released server killed", strike: killProcess}, 0)
 	pinned.loseAndRecover(fault{name: "released server frozen", strike: freezeProcess}, 0)
+	for c, prober := range probers {
+		prober.mustHaveBeenRefused(released, clusters[c])
+	}
 }
 
-// TestUpgradeOfOneCluster is the part of TestUpgrade that CI has time for.
+// TestUpgradeOfOneCluster upgrades from the last release under writes, and rolls back. Servers of both releases restart
+// on the way. No write may be lost, and no server may admit a client without a password.
 func TestUpgradeOfOneCluster(t *testing.T) {
 	image := upgradeImage(t, "test-upgrade-short")
 	c := newCluster(t, "upgraded", nil)
-	if c.pod(c.get().Status.Primary).Spec.Containers[0].Image == image {
+	released := c.pod(c.get().Status.Primary).Spec.Containers[0].Image
+	if released == image {
 		t.Fatalf("the cluster runs %s before the upgrade", image)
 	}
+	prober := c.startProber()
 	writer := chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: c.name})
 	c.waitWrites(writer, steady)
 	resyncs, start := c.events("FullResync"), time.Now()
-	upgradeOperator(t, image)
-	c.waitImage(image)
-	c.mustHaveLostNothing(writer, start)
+
+	c.changeReleaseWithRestarts(image, func() { upgradeOperator(t, image) })
 	c.mustHaveResyncedPartially(resyncs)
+	c.waitWrites(writer, writer.Acknowledged()+steady)
+	c.changeReleaseWithRestarts(released, func() { helmOnOperator(t, "rollback", "lockstep") })
+	c.mustHaveResyncedPartially(resyncs)
+
+	c.mustHaveLostNothing(writer, start)
+	prober.mustHaveBeenRefused(released, image)
+	prober.mustNoticeAnOpenCluster()
+}
+
+// changeReleaseWithRestarts takes the cluster to an image, and kills a server in each of the two mixed phases: one of the
+// former release under the new operator, and the first one of the new release. Both are replicas, because mode Async does
+// not promise to keep the last writes of a primary that is killed.
+func (c *cluster) changeReleaseWithRestarts(image string, changeOperator func()) {
+	c.t.Helper()
+	c.mergeIntoSpec(`{"paused": true}`) // the rolling update would replace the killed server before that has restarted
+	changeOperator()
+	eventually(c.t, settle, "only operators with "+image, func() (bool, string) {
+		var pods corev1.PodList
+		err := kube.List(c.t.Context(), &pods, client.InNamespace(operatorNamespace))
+		isFormer := func(pod corev1.Pod) bool { return pod.Spec.Containers[0].Image != image }
+		return err == nil && !slices.ContainsFunc(pods.Items, isFormer), fmt.Sprintf("error %v, %d pods", err, len(pods.Items))
+	})
+	former := c.pod(c.replicas(c.get())[0])
+	if former.Spec.Containers[0].Image == image {
+		c.t.Fatalf("%s was updated while the cluster was paused", former.Name)
+	}
+	c.restartServer(former)
+
+	c.mergeIntoSpec(`{"paused": false}`)
+	var updated *corev1.Pod
+	eventually(c.t, settle, "a server with "+image, func() (bool, string) {
+		var pods corev1.PodList
+		err := kube.List(c.t.Context(), &pods, client.InNamespace(c.namespace))
+		for _, pod := range pods.Items {
+			if pod.Spec.Containers[0].Image == image && len(pod.Status.ContainerStatuses) > 0 && pod.Status.ContainerStatuses[0].Ready {
+				updated = &pod
+			}
+		}
+		return updated != nil, fmt.Sprintf("error %v, %d pods", err, len(pods.Items))
+	})
+	c.restartServer(updated)
+	c.waitImage(image)
+	c.waitReady()
+}
+
+// restartServer kills a replica's server, and waits until the next one in the same pod replicates.
+func (c *cluster) restartServer(pod *corev1.Pod) {
+	c.t.Helper()
+	killProcess(c, pod)
+	eventuallyEvery(c.t, 5*poll, settle, "the server of "+pod.Name+" to restart", func() (bool, string) {
+		now := c.pod(pod.Name)
+		if now.UID != pod.UID {
+			c.t.Fatalf("%s was replaced instead of restarted", pod.Name)
+		}
+		restarted := now.Status.ContainerStatuses[0].RestartCount > pod.Status.ContainerStatuses[0].RestartCount
+		link := c.replicationField(c.address(pod.Name), "master_link_status")
+		isInService := link == "up" || c.get().Status.Primary == pod.Name // the update may have gone on meanwhile
+		return restarted && isInService, fmt.Sprintf("restarted: %v, link: %q", restarted, link)
+	})
+}
+
+func (c *cluster) mergeIntoSpec(fields string) {
+	c.t.Helper()
+	if err := kube.Patch(c.t.Context(), c.get(), client.RawPatch(types.MergePatchType, []byte(`{"spec": `+fields+`}`))); err != nil {
+		c.t.Fatalf("merge %s into the spec of %s: %v", fields, c.name, err)
+	}
 }
 
 // upgradeImage returns the image of this clone, and skips the test unless hack/e2e has installed the operator of a release.
@@ -105,22 +176,19 @@ func upgradeOperator(t *testing.T, image string) {
 	t.Helper()
 	repository, tag, _ := strings.Cut(image, ":")
 	values := "image.repository=" + repository + ",image.tag=" + tag + ",routingDelay=" + os.Getenv("ROUTING_DELAY")
-	if out, err := exec.Command("helm", "upgrade", "lockstep", "charts/lockstep", "--namespace", "lockstep-system", "--wait",
-		"--set-string", values).CombinedOutput(); err != nil {
-		t.Fatalf("helm upgrade: %v\n%s", err, out)
+	helmOnOperator(t, "upgrade", "lockstep", "charts/lockstep", "--set-string", values)
+}
+
+func helmOnOperator(t *testing.T, args ...string) {
+	t.Helper()
+	if out, err := exec.Command("helm", append(args, "--namespace", operatorNamespace, "--wait")...).CombinedOutput(); err != nil {
+		t.Fatalf("helm %s: %v\n%s", args[0], err, out)
 	}
 }
 
-// startReleasedSet has the released operator create a set and move its slots, under appends, unless that release has
-// no sets. The result is for after the upgrade: it moves the slots back, and checks the history.
+// startReleasedSet has the released operator create a set and move its slots, under appends. The result is for after
+// the upgrade: it moves the slots back, and checks the history.
 func startReleasedSet(t *testing.T) (check func(image string)) {
-	manifest, err := exec.Command("helm", "get", "manifest", "lockstep", "--namespace", operatorNamespace).CombinedOutput()
-	if err != nil {
-		t.Fatalf("helm get manifest: %v\n%s", err, manifest)
-	}
-	if !strings.Contains(string(manifest), "lockstepshardsets") {
-		return func(string) {}
-	}
 	s := newShardSet(t, "upgrade-set")
 	s.fill()
 	appends := s.seed.startAppends(16)
