@@ -25,15 +25,16 @@ const usage = `usage: lockstep-copy [flags] FROM TO
        lockstep-copy -check [flags] FROM
 
 Copies every key of FROM, with its time to live, and the function libraries to TO,
-where it replaces keys of the same name. Both are URLs, such as
+which has to be empty unless -replace is given. Both are URLs, such as
 redis://:PASSWORD@HOST:6379 or, encrypted, rediss://USER:PASSWORD@HOST:6379.
 All databases are copied, so the URLs name none. On either side, one node of a Redis
 Cluster or of a set of shards stands for all shards; these have only database 0.
 LOCKSTEP_COPY_FROM_PASSWORD and LOCKSTEP_COPY_TO_PASSWORD in the environment keep
-passwords out of the URLs. At the end both sides are compared.
+passwords out of the URLs. At the end both sides are compared: the exit status
+is 0 only if TO has every key of FROM, with the same value.
 
-What is written to FROM meanwhile may be missing. Copy once while clients write, to
-see how long it takes, and once more when they have stopped.
+What is written to FROM meanwhile may be missing. Copy once with -best-effort while clients
+write, to see how long it takes, and once more with -replace -prune when they have stopped.
 
 FROM may also be the path of an RDB file.
 
@@ -49,6 +50,8 @@ func main() {
 		flag.PrintDefaults()
 	}
 	o := keycopy.Options{FromPassword: os.Getenv("LOCKSTEP_COPY_FROM_PASSWORD"), ToPassword: os.Getenv("LOCKSTEP_COPY_TO_PASSWORD")}
+	flag.BoolVar(&o.Replace, "replace", false, "accept that TO has keys or function libraries, and replace those of the same name")
+	flag.BoolVar(&o.BestEffort, "best-effort", false, "exit with 0 although clients write to FROM, or a part cannot be read or compared")
 	flag.BoolVar(&o.SingleShard, "single-shard", false, "of a Redis Cluster, copy and prune only the slots of the node FROM")
 	flag.BoolVar(&o.KeepExisting, "keep-existing", false, "of an RDB file, copy only the keys and function libraries that TO lacks")
 	check := flag.Bool("check", false, "copy nothing, and report whether FROM can be migrated to Lockstep")
@@ -56,7 +59,7 @@ func main() {
 		"MiB of values to hold at once, from 1 to 1024; less if FROM is nearly full")
 	period := flag.Duration("progress", 2*time.Second, "how often to show progress on standard error; 0: never")
 	flag.BoolVar(&o.Prune, "prune", false, "at the end, delete the keys and function libraries of TO that FROM does not have")
-	yes := flag.Bool("yes", false, "do not ask on a terminal before -prune deletes nearly all keys of TO")
+	yes := flag.Bool("yes", false, "let -prune delete nearly all keys of TO without asking")
 	version := flag.Bool("version", false, "print the version and exit")
 	flag.Parse()
 	if *version {
@@ -67,13 +70,15 @@ func main() {
 	if *check {
 		addresses = 1
 	}
-	if flag.NArg() != addresses || (*check && (o.Prune || o.KeepExisting)) || *batch < 1 || *batch > 1024 {
+	if flag.NArg() != addresses || (*check && (o.Prune || o.KeepExisting || o.Replace || o.BestEffort)) || *batch < 1 || *batch > 1024 {
 		flag.Usage()
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if !*yes && term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stderr.Fd())) {
+	if *yes {
+		o.Confirm = func(string) bool { return true }
+	} else if term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stderr.Fd())) {
 		o.Confirm = func(doubt string) bool { return confirm(ctx, doubt) }
 	}
 	begin := time.Now()

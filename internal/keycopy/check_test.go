@@ -140,6 +140,8 @@ func TestAFileIsCopied(t *testing.T) {
 	target.Must("newer", "GET", "1")
 	target.Must("2", "FCALL", "f", "0")
 	o.KeepExisting = false
+	fails(t, o, "add -replace")
+	o.Replace = true
 	succeeds(t, o)
 	target.Must("1", "GET", "1")
 	target.Must("1", "FCALL", "f", "0")
@@ -160,7 +162,8 @@ func TestAFileThatCannotBeCopiedWhole(t *testing.T) {
 	fails(t, Options{From: "missing.rdb", To: to.Addr}, "no such file")
 	target.Must("0", "DBSIZE")
 	target.Do("SET", "old", "stays")
-	fails(t, Options{From: path, To: to.Addr}, `2 values of the file are of types that Lockstep lacks, the first of them "a1": an array`)
+	fails(t, Options{From: path, To: to.Addr, Replace: true},
+		`2 values of the file are of types that Lockstep lacks, the first of them "a1": an array`)
 	target.Must("v", "HGET", "hash", "f")
 	target.Must("stays", "GET", "old")
 }

@@ -1,8 +1,8 @@
 // Package keycopy copies the keys of a Redis, Valkey or Lockstep, or of all shards of a Redis Cluster, to one
-// server or a set of shards, with SCAN, DUMP and RESTORE. It succeeds only if a comparison of both sides at the end finds no
-// difference, but for what clients have written meanwhile. It asks for more than these commands, and warns of
-// what it cannot know without the answers. The source may also be an RDB file (file_copy.go), and Check only reads a
-// source (check.go). Neither may harm the source (source_care.go). The package starts no goroutines.
+// server or a set of shards, with SCAN, DUMP and RESTORE. It changes nothing that the target has unless it is told to
+// (consent.go), and succeeds only if a comparison of both sides at the end finds no difference. It asks for more than
+// these commands, and says what it cannot know without the answers. The source may also be an RDB file (file_copy.go),
+// and Check only reads a source (check.go). Neither may harm the source (source_care.go). The package starts no goroutines.
 package keycopy
 
 import (
@@ -22,12 +22,14 @@ const DefaultBatchBytes = 16 << 20
 type Options struct {
 	From, To                 string       // URLs, or HOST:PORT; From may be the path of an RDB file
 	FromPassword, ToPassword string       // for a URL that has none
+	Replace                  bool         // accept a target that has keys or function libraries, and replace those of the same name
+	BestEffort               bool         // succeed although clients write to the source, or a part cannot be read or compared
 	Prune                    bool         // delete the target's keys and function libraries that the source does not have
 	KeepExisting             bool         // of a file, copy only the keys and function libraries that the target lacks
 	SingleShard              bool         // of a Redis Cluster, copy only the node that From names
 	BatchBytes               int64        // of the values that are held at once, at most; a larger one travels alone. 0: DefaultBatchBytes
 	Progress                 func(Result) // called after each batch; may be nil
-	// Confirm is asked before anything is changed, if Prune would delete nearly all keys. Without it there is a warning.
+	// Confirm is asked before anything is changed, if Prune would delete nearly all keys. Without it the answer is no.
 	Confirm func(doubt string) bool
 }
 
@@ -52,6 +54,7 @@ type job struct {
 
 	libraries        []string // the names of the source's function libraries
 	librariesUnknown bool     // it may have others
+	firstGap         error    // see warnOfGap
 
 	unread, unsupported, refused, differing, uncompared tally
 }
@@ -62,6 +65,9 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	o.BatchBytes = cmp.Or(o.BatchBytes, DefaultBatchBytes)
 	j := &job{Options: o}
 	err := j.run(ctx)
+	if err == nil && j.firstGap != nil && !j.BestEffort {
+		err = fmt.Errorf("the target is not known to equal the source, which -best-effort accepts: %w", j.firstGap)
+	}
 	return j.done, errors.Join(j.unread.err("the source refused %d keys"), j.refused.err("the target refused %d keys"), err)
 }
 
@@ -161,6 +167,12 @@ func (j *job) warn(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(j.done.Warnings, text) {
 		j.done.Warnings = append(j.done.Warnings, text)
 	}
+}
+
+// warnOfGap warns of something for which the target may differ from the source. That fails a copy unless BestEffort is set.
+func (j *job) warnOfGap(format string, args ...any) {
+	j.warn(format, args...)
+	j.firstGap = cmp.Or(j.firstGap, fmt.Errorf(format, args...))
 }
 
 // tally counts keys with which something is wrong.

@@ -105,7 +105,7 @@ func TestADatabaseInTheURLIsRefused(t *testing.T) {
 }
 
 func copyAll(ctx context.Context, from, to string, prune bool) (Result, error) {
-	return Run(ctx, Options{From: from, To: to, Prune: prune})
+	return Run(ctx, Options{From: from, To: to, Replace: prune, Prune: prune})
 }
 
 func fill(c *servertest.Client, keys, bytes int) {
@@ -149,7 +149,7 @@ func TestEvictionsAreAFailure(t *testing.T) {
 	fill(from.Client(t), 200, 100_000)
 	fails(t, Options{From: from.Addr, To: to.Addr}, "has evicted")
 	to.Client(t).Must("OK", "ACL", "SETUSER", "default", "-info")
-	fails(t, Options{From: from.Addr, To: to.Addr}, "the target does not have it")
+	fails(t, Options{From: from.Addr, To: to.Addr, Replace: true}, "the target does not have it")
 }
 
 func TestAReplicaWithoutDataPrunesNothing(t *testing.T) {
@@ -158,7 +158,7 @@ func TestAReplicaWithoutDataPrunesNothing(t *testing.T) {
 	target := to.Client(t)
 	target.Must("OK", "AUTH", "a/b")
 	fill(target, 1, 1)
-	o := Options{From: from.Addr, To: to.Addr, ToPassword: "a/b", Prune: true}
+	o := Options{From: from.Addr, To: to.Addr, ToPassword: "a/b", Replace: true, Prune: true, Confirm: yes}
 	fails(t, o, "no copy of its primary")
 	from.Client(t).Must("OK", "ACL", "SETUSER", "default", "-info")
 	fails(t, o, "nothing is pruned")
@@ -170,19 +170,22 @@ func TestTheComparisonTellsLossFromNewWrites(t *testing.T) {
 	source, target := from.Client(t), to.Client(t)
 	fill(source, 1, 1)
 	meanwhile := func(c *servertest.Client, prune bool, command ...string) Options {
-		return Options{From: from.Addr, To: to.Addr, Prune: prune, Progress: func(Result) { c.Do(command...) }}
+		return Options{From: from.Addr, To: to.Addr, Replace: true, Prune: prune, Progress: func(Result) { c.Do(command...) }}
 	}
 	fails(t, meanwhile(target, false, "APPEND", "key0", "x"), "of length")
 	fails(t, meanwhile(target, false, "EXPIRE", "key0", "999"), "PTTL")
 	fails(t, meanwhile(source, true, "APPEND", "key0", "x"), "stop them")
-	if done := succeeds(t, meanwhile(source, false, "APPEND", "key0", "x")); len(done.Warnings) != 1 {
+	rehearsal := meanwhile(source, false, "APPEND", "key0", "x")
+	fails(t, rehearsal, "-best-effort")
+	rehearsal.BestEffort = true
+	if done := succeeds(t, rehearsal); len(done.Warnings) != 1 {
 		t.Errorf("%+v", done)
 	}
 }
 
 func TestValuesAreComparedWhateverTheirEncoding(t *testing.T) {
 	from := servertest.StartRedis(t, "--hash-max-listpack-entries", "0", "--zset-max-listpack-entries", "0", "--set-max-intset-entries", "0", "--list-max-listpack-size", "1")
-	source, o := from.Client(t), Options{From: from.Addr, To: servertest.Start(t).Addr, Prune: true}
+	source, o := from.Client(t), Options{From: from.Addr, To: servertest.Start(t).Addr, Replace: true, Prune: true}
 	run := func(commands string) {
 		for command := range strings.SplitSeq(commands, ";") {
 			source.Do(strings.Fields(command)...)
@@ -207,17 +210,6 @@ func TestAnyKnownWriteFailsACopyThatPrunes(t *testing.T) {
 	fails(t, Options{From: from.Addr, To: servertest.Start(t).Addr, Prune: true, Progress: func(Result) { fill(source, 1, 1) }}, "stop them")
 }
 
-func TestExchangedAddressesAreDoubted(t *testing.T) {
-	to := servertest.Start(t)
-	fill(to.Client(t), 151, 1)
-	o := Options{From: servertest.Start(t).Addr, To: to.Addr, Prune: true, Confirm: func(string) bool { return false }}
-	fails(t, o, "nothing was changed")
-	o.Confirm = nil
-	if done := succeeds(t, o); done.Deleted != 151 || !strings.Contains(fmt.Sprint(done.Warnings), "has only 0 keys") {
-		t.Errorf("%+v", done)
-	}
-}
-
 func TestAValueThatClosesTheConnectionIsNamedAndTheRestCopied(t *testing.T) {
 	from := servertest.Start(t, "--rdbcompression", "no")
 	fill(from.Client(t), 8, 1)
@@ -238,12 +230,18 @@ func TestFewRightsSufficeAndMemoryStaysBounded(t *testing.T) {
 		source.Must("OK", strings.Fields("ACL SETUSER u reset on >p ~* "+rules)...)
 		const limit = 500_000
 		var before int64
-		done := succeeds(t, Options{From: "redis://u:p@" + from.Addr, To: servertest.Start(t).Addr, BatchBytes: limit, Progress: func(r Result) {
+		o := Options{From: "redis://u:p@" + from.Addr, To: servertest.Start(t).Addr, BatchBytes: limit, Replace: true}
+		o.BestEffort = !strings.Contains(rules, "+info") // without INFO, function libraries may be hidden
+		if o.BestEffort {
+			fails(t, Options{From: o.From, To: o.To}, "-best-effort")
+		}
+		o.Progress = func(r Result) {
 			if r.Bytes-before > limit {
 				t.Errorf("%s: %d bytes at once", rules, r.Bytes-before)
 			}
 			before = r.Bytes
-		}})
+		}
+		done := succeeds(t, o)
 		if done.Compared != want || strings.Contains(fmt.Sprint(done.Warnings), "only database 0") != (want < 30) {
 			t.Errorf("%s: %+v", rules, done)
 		}
@@ -274,17 +272,18 @@ func TestAllShardsOfAClusterAreCopied(t *testing.T) {
 	to := servertest.Start(t)
 	target := to.Client(t)
 	fill(target, 950, 2)
-	if done := succeeds(t, Options{From: from, To: to.Addr, Prune: true}); done.Expected != 900 || done.Compared != 900 || done.Deleted != 50 {
+	done := succeeds(t, Options{From: from, To: to.Addr, Replace: true, Prune: true})
+	if done.Expected != 900 || done.Compared != 900 || done.Deleted != 50 {
 		t.Errorf("%+v", done)
 	}
-	fails(t, Options{From: from, To: to.Addr, Progress: func(Result) {
+	fails(t, Options{From: from, To: to.Addr, Replace: true, Progress: func(Result) {
 		for _, shard := range shards {
 			shard.Must("OK", "CLUSTER", "SETSLOT", "16383", "NODE", shards[0].Text("CLUSTER", "MYID"))
 		}
 	}}, "slots of the source have moved")
 	shards[2].Must("OK", "ACL", "SETUSER", "default", "-cluster", "-info")
 	fails(t, Options{From: from, To: to.Addr}, "one of several shards")
-	succeeds(t, Options{From: from, To: to.Addr, Prune: true, SingleShard: true})
+	succeeds(t, Options{From: from, To: to.Addr, Replace: true, Prune: true, SingleShard: true})
 	target.Must("900", "DBSIZE")
 }
 

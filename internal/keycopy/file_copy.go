@@ -39,6 +39,9 @@ func (j *job) copyFile(ctx context.Context) error {
 	if j.Prune || j.SingleShard {
 		return errors.New("-prune and -single-shard need a server as the source")
 	}
+	if j.Replace && j.KeepExisting {
+		return errors.New("-replace and -keep-existing contradict each other")
+	}
 	libraries, err := j.surveyFile(ctx)
 	if err != nil {
 		return err
@@ -58,7 +61,7 @@ func (j *job) copyFile(ctx context.Context) error {
 		return err
 	}
 	if err := j.uncompared.err("%d keys could not be compared"); err != nil {
-		j.warn("%v", err)
+		j.warnOfGap("%v", err)
 	}
 	return errors.Join(j.unsupported.err("%d values of the file are of types that Lockstep lacks"),
 		j.target.checkKept(ctx), j.differing.err("%d keys differ after their copy"))
@@ -76,7 +79,8 @@ func nameOfLibrary(source string) string {
 
 // surveyFile checks the file, and that the target has its databases.
 func (j *job) surveyFile(ctx context.Context) (libraries []redis.Library, err error) {
-	if _, err := j.target.primaries(ctx); err != nil {
+	targets, err := j.target.primaries(ctx)
+	if err != nil {
 		return nil, err
 	}
 	keys := map[int]int64{}
@@ -97,7 +101,10 @@ func (j *job) surveyFile(ctx context.Context) (libraries []redis.Library, err er
 	if err != nil {
 		return nil, fmt.Errorf("nothing was copied: %w", err)
 	}
-	return libraries, j.checkDatabases(ctx, j.From, keys)
+	if err := j.checkDatabases(ctx, j.From, keys); err != nil {
+		return nil, err
+	}
+	return libraries, j.checkConsent(ctx, targets)
 }
 
 func (c *fileCopy) add(ctx context.Context, db int, e store.Entry) error {
@@ -121,11 +128,7 @@ func (c *fileCopy) send(ctx context.Context) error {
 	c.keys, c.bytes = nil, 0
 	var restores, dumps [][]any
 	for _, key := range keys {
-		restore := []any{"RESTORE", key.name, key.expireAt, key.payload, "ABSTTL"}
-		if !c.KeepExisting {
-			restore = append(restore, "REPLACE")
-		}
-		restores = append(restores, restore)
+		restores = append(restores, c.restore(key.name, key.expireAt, key.payload, "ABSTTL"))
 	}
 	replies, err := target(ctx, restores)
 	if err != nil {
@@ -134,9 +137,9 @@ func (c *fileCopy) send(ctx context.Context) error {
 	var restored []fileKey
 	for i, key := range keys {
 		switch err := replies[i].Err(); {
-		case redis.HasErrorPrefix(err, "BUSYKEY"):
+		case isTaken(err) && c.KeepExisting:
 			c.done.Kept++
-		case err != nil:
+		case err != nil && !isTaken(err):
 			c.refused.add(key.name, err)
 		default:
 			c.done.Copied++

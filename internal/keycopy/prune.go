@@ -11,27 +11,6 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// confirmPrune doubts a source with under a tenth of the target's keys: the two may have been exchanged. A single
-// shard is doubted only if it is empty.
-func (j *job) confirmPrune(targets []*end) error {
-	source, target := j.done.Expected, int64(0)
-	for _, e := range targets {
-		target += e.before.keys()
-	}
-	counted := j.shards[0].before["role"] != ""
-	lopsided := source*10 < target && (source == 0 || !j.SingleShard) || source == 0 && targets[0].before["role"] == ""
-	if !j.Prune || !counted || !lopsided {
-		return nil
-	}
-	doubt := fmt.Sprintf("%v has only %d keys, and -prune deletes all others of %v", j.source, source, j.target)
-	if j.Confirm == nil {
-		j.warn("%s", doubt)
-	} else if !j.Confirm(doubt) {
-		return errors.New("nothing was changed; the source comes first, and then the target")
-	}
-	return nil
-}
-
 // prune deletes the target's keys that the source does not have.
 func (j *job) prune(ctx context.Context) error {
 	for _, shard := range j.shards {
@@ -81,7 +60,7 @@ func (j *job) pruneFunctions(ctx context.Context, primary *end) error {
 	case !answered(err) || count > 0:
 		return fmt.Errorf("read the function libraries of %v: %w", primary, err)
 	case !known && !strings.Contains(err.Error(), "unknown command"):
-		j.warn("if %v has function libraries that the source lacks, they were not deleted: %v", primary, err)
+		j.warnOfGap("if %v has function libraries that the source lacks, they were not deleted: %v", primary, err)
 	}
 	for _, library := range libraries {
 		if slices.Contains(j.libraries, library.Name) {

@@ -30,7 +30,7 @@ func TestAKeyOfTheTargetStaysUnlessTheSourceIsKnownToLackIt(t *testing.T) {
 			from, to := servertest.Start(t), servertest.Start(t)
 			fill(from.Client(t), 1, 1)
 			to.Client(t).Must("OK", "SET", "only-here", "value")
-			o := Options{From: from.Addr, To: to.Addr, Prune: true}
+			o := Options{From: from.Addr, To: to.Addr, Replace: true, Prune: true}
 			change(t, from, &o)
 			if done, err := Run(t.Context(), o); done.Copied != 1 || (err != nil) != o.Prune {
 				t.Errorf("%+v (%v), want one copied key, and an error if the copy was to prune", done, err)

@@ -37,7 +37,7 @@ func (j *job) survey(ctx context.Context) error {
 			return err
 		}
 	}
-	return j.confirmPrune(targets)
+	return j.checkConsent(ctx, targets)
 }
 
 func (j *job) findShards(ctx context.Context) (err error) {
@@ -111,7 +111,7 @@ func (j *job) findDatabases(ctx context.Context, e *end) error {
 		count, err := e.countDatabases(ctx)
 		if redis.HasErrorPrefix(err, "NOPERM") {
 			e.hidesDatabases = true
-			j.warn("only database 0 of %v was looked at: %v", e, err)
+			j.warnOfGap("only database 0 of %v was looked at: %v", e, err)
 		} else if err != nil {
 			return fmt.Errorf("%v: %w", e, err)
 		}

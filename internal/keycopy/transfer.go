@@ -111,7 +111,7 @@ func (j *job) transfer(ctx context.Context, b batch) error {
 		case err != nil:
 			j.unread.add(key, err)
 		default:
-			sent, restores = append(sent, key), append(restores, []any{"RESTORE", key, restoreTTL(ttl), payload, "REPLACE"})
+			sent, restores = append(sent, key), append(restores, j.restore(key, restoreTTL(ttl), payload))
 			j.done.Bytes += int64(len(payload))
 		}
 	}
@@ -119,7 +119,7 @@ func (j *job) transfer(ctx context.Context, b batch) error {
 		return fmt.Errorf("write to the target: %w", err)
 	}
 	for i, reply := range replies {
-		if err := reply.Err(); err != nil {
+		if err := reply.Err(); err != nil && !isTaken(err) {
 			j.refused.add(sent[i], err)
 		} else {
 			j.done.Copied++
@@ -156,7 +156,7 @@ func (j *job) copyFunctions(ctx context.Context, source *end) error {
 			return fmt.Errorf("read the function libraries of %v: %w", source, refusal)
 		}
 		j.librariesUnknown = true
-		j.warn("if %v has function libraries, they were not copied: %v", source, refusal)
+		j.warnOfGap("if %v has function libraries, they were not copied: %v", source, refusal)
 	}
 	for _, library := range libraries {
 		j.libraries = append(j.libraries, library.Name)

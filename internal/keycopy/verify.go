@@ -10,8 +10,8 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// verify compares both sides. Keys may differ only if clients are known to have written to the source meanwhile,
-// as in a rehearsal; a copy that prunes is meant to be the last one.
+// verify compares both sides. With BestEffort, keys may differ if clients are known to have written to the source
+// meanwhile, as in a rehearsal. That does not hold for a copy that prunes, which is meant to be the last one.
 func (j *job) verify(ctx context.Context) error {
 	written := false
 	for _, shard := range j.shards {
@@ -31,7 +31,7 @@ func (j *job) verify(ctx context.Context) error {
 		return err
 	}
 	if err := j.uncompared.err("%d keys could not be compared"); err != nil {
-		j.warn("%v", err)
+		j.warnOfGap("%v", err)
 	}
 	differences := j.differing.err("%d keys differ at the end")
 	switch err := j.target.checkKept(ctx); {
@@ -40,7 +40,8 @@ func (j *job) verify(ctx context.Context) error {
 	case written && j.Prune: // also without a difference: a key may have changed after its comparison
 		return errors.Join(differences, errors.New("clients have written to the source meanwhile: stop them, and copy again"))
 	case written:
-		j.warn("clients have written to the source meanwhile (%d keys differed when they were compared): stop them, and copy again", j.differing.count)
+		j.warnOfGap("clients have written to the source meanwhile (%d keys differed when they were compared): "+
+			"stop them, and copy again with -replace", j.differing.count)
 		return nil
 	}
 	return differences

@@ -57,7 +57,7 @@ func TestCopyFromAServer(t *testing.T) {
 	for i := range 20 { // larger than a batch
 		source.Must("1", "HSET", "a", fmt.Sprint(i), strings.Repeat("v", 1<<20))
 	}
-	o := keycopy.Options{From: from.Addr, To: to.Replica.Addr, Prune: true}
+	o := keycopy.Options{From: from.Addr, To: to.Replica.Addr, Replace: true, Prune: true}
 
 	source.Must("1", "COPY", "key0", "other", "DB", "3")
 	copyFails(t, o, "has 1 keys in database 3")
@@ -83,7 +83,7 @@ func TestCopyFromAValkeyClusterAndBack(t *testing.T) {
 	stock(keysToCopy, theirs...)
 	copies(t, keycopy.Options{From: from[0].Addr, To: to.Low.Addr}, keysToCopy, to.Low.Client(t), to.High.Client(t))
 	stock(keysToCopy+50, theirs...)
-	copies(t, keycopy.Options{From: to.Low.Addr, To: from[0].Addr, Prune: true}, keysToCopy, theirs...)
+	copies(t, keycopy.Options{From: to.Low.Addr, To: from[0].Addr, Replace: true, Prune: true}, keysToCopy, theirs...)
 }
 
 func TestCopyWhileTheTargetScales(t *testing.T) {
@@ -91,7 +91,7 @@ func TestCopyWhileTheTargetScales(t *testing.T) {
 	from, set := servertest.Start(t), shards.StartManaged(t, shards.Options{Shards: 1, Password: "secret"})
 	old, added := set.Shards[0], set.AddShard()
 	stock(keysToCopy, from.Client(t))
-	o := keycopy.Options{From: from.Addr, To: added.Address(), ToPassword: "secret", Prune: true}
+	o := keycopy.Options{From: from.Addr, To: added.Address(), ToPassword: "secret", Replace: true, Prune: true}
 	scaleOut := sync.OnceFunc(func() { set.Move(old, added, "0-8191") })
 	o.Progress = func(keycopy.Result) { scaleOut() }
 	copies(t, o, keysToCopy, old.Client(), added.Client())
