@@ -130,7 +130,8 @@ type ArchiveSource struct {
 	// +optional
 	ClusterName string `json:"clusterName,omitempty"`
 	// id chooses among the archives of several clusters of that name. Without it the last of a
-	// line of restores is taken; among unrelated ones the restore fails, and lists them.
+	// line of restores is taken; among unrelated ones the restore fails, and lists them. An archive
+	// that was written in another namespace is restored only if id names it.
 	// +kubebuilder:validation:MaxLength=128
 	// +optional
 	ID string `json:"id,omitempty"`

@@ -44,7 +44,7 @@ func newPlanCommand() *cobra.Command {
 		defer location.Bucket.Close()
 		result, err := location.Plan(cmd.Context(), target)
 		if *allowEmpty && restore.OutcomeOf(err) == control.NoBackup {
-			return control.Result{Outcome: control.Empty, Message: "the location has no backup of this set, so there is nothing to restore"}, nil
+			return control.Result{Outcome: control.Empty, Message: err.Error() + ", so there is nothing to restore"}, nil
 		}
 		return result, err
 	})

@@ -34,7 +34,8 @@ func (r *readFlags) registerOptional(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&r.from, control.FlagFrom, "", "the location to read")
 	f.StringVar(&r.archive, control.FlagArchive, "", "which archive, if the location has several")
-	f.StringVar(&r.namespace, control.FlagNamespace, os.Getenv(control.EnvNamespace), "prefer the archives of this namespace")
+	f.StringVar(&r.namespace, control.FlagNamespace, os.Getenv(control.EnvNamespace),
+		"read another namespace's archive only if --archive names it")
 	f.StringVar(&r.store.CAFile, control.FlagStoreCA, "", "a private CA of the store, in PEM")
 }
 

@@ -140,7 +140,7 @@ func TestOneCommandSurvivesAnyNumberOfLosses(t *testing.T) {
 	l.expect(control.TargetUnreachable, "that time is in archive a (", "restore", t.TempDir(), "--archive", "e", "--until", early)
 
 	dir := t.TempDir()
-	l.expect(control.Restored, "written in namespace shop", "restore", dir, "--namespace", "staging")
+	l.expect(control.Restored, "written in namespace shop", "restore", dir, "--namespace", "staging", "--archive", "e")
 	l.archiveKeys(startServer(t, "--dir", dir), "f", 1, "--archive", "f", "--namespace", "staging")
 	l.restore().Must("50", "DBSIZE")
 	l.restore("--namespace", "staging").Must("51", "DBSIZE")
@@ -149,6 +149,26 @@ func TestOneCommandSurvivesAnyNumberOfLosses(t *testing.T) {
 
 	l.begin(startServer(t), "--archive", "g").await("without the data of the earlier archive e")
 	l.expect(control.AmbiguousArchive, "namespace shop", "restore", t.TempDir())
+}
+
+func TestAnotherNamespacesArchiveIsReadOnlyByName(t *testing.T) {
+	t.Parallel()
+	l := newDirectory(t)
+	l.archiveKeys(startServer(t), "key", 100, "--archive", "a", "--namespace", "prod", "--backup", "nightly")
+	l.env = map[string]string{control.EnvNamespace: "staging"}
+	dir := t.TempDir()
+	l.expect(control.Empty, "namespace prod", "restore", dir, "--allow-empty")
+	startServer(t, "--dir", dir).Client(t).Must("0", "DBSIZE")
+	l.expect(control.NoBackup, "archive.id in a spec: a (", "restore", t.TempDir())
+	l.expect(control.NoBackup, "--archive", "verify")
+	if listed := l.listing(); listed.Namespace != "prod" {
+		t.Errorf("the listing is %+v", listed)
+	}
+	l.restore("--archive", "a").Must("100", "DBSIZE")
+
+	t.Log("nor does the name of a backup lead out of a namespace that has an archive")
+	l.archiveKeys(startServer(t), "own", 1, "--archive", "b")
+	l.expect(control.TargetUnreachable, "there is no backup", "restore", t.TempDir(), "--backup", "nightly")
 }
 
 func TestACopyBesideItsOriginalDoesNotSucceedIt(t *testing.T) {

@@ -34,7 +34,7 @@ func (l location) startSet(id string, n int) archivedSet {
 }
 
 func (set archivedSet) of(s *shards.Shard) location {
-	return location{t: set.t, url: filepath.Join(set.url, s.Name)}
+	return location{t: set.t, url: filepath.Join(set.url, s.Name), env: set.env}
 }
 
 // archive takes the first base without the set, as before an adoption.
@@ -178,6 +178,16 @@ func TestASetIsRestoredAtEveryStepOfAMoveAndWithARetiredShard(t *testing.T) {
 	for _, name := range []string{"taken", "gone"} {
 		set.expect(control.TargetUnreachable, "8192 slots of set big have no data", "plan", "--set=big", "--allow-empty", times[name])
 	}
+}
+
+func TestAnotherNamespacesSetIsPlannedOnlyByName(t *testing.T) {
+	t.Parallel()
+	l := newDirectory(t)
+	l.env = map[string]string{control.EnvNamespace: "prod"}
+	l.startSet("one", 1)
+	l.expect(control.Empty, "namespace prod", "plan", "--set=big", "--namespace=staging", "--allow-empty")
+	l.expect(control.NoBackup, "archive.id", "plan", "--set=big", "--namespace=staging")
+	l.expect(control.Planned, "", "plan", "--set=big", "--namespace=staging", "--archive=one")
 }
 
 func TestAPlanDoesNotGuess(t *testing.T) {

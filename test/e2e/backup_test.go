@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/internal/archive/storetest"
 )
 
@@ -74,6 +75,7 @@ func TestBackupOutlivesFailoversAFlushAndItsNamespace(t *testing.T) {
 	store := storetest.S3(t, controlPlane)
 	var acknowledged int64
 	var image string
+	var archiveID string
 	if !t.Run("the life and the deletion of a namespace", func(t *testing.T) {
 		c := newCluster(t, "shop", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum })
 		c.waitTrue(v1alpha1.ConditionQuorumSatisfied)
@@ -94,6 +96,7 @@ func TestBackupOutlivesFailoversAFlushAndItsNamespace(t *testing.T) {
 			return st.CurrentAsOf.After(written) && len(st.Ranges) == 1, fmt.Sprintf("%+v", st)
 		})
 		c.succeeds("status shop", "Restorable:")
+		archiveID = desired.ArchiveID(c.get())
 	}) {
 		return
 	}
@@ -105,7 +108,7 @@ func TestBackupOutlivesFailoversAFlushAndItsNamespace(t *testing.T) {
 	}
 	t.Cleanup(func() { removeNamespace(t, ns) })
 	c.admitTo(store)
-	restore := "restore shop --credentials-secret s3 --from " + store.URL("prod")
+	restore := "restore shop --credentials-secret s3 --archive " + archiveID + " --from " + store.URL("prod")
 	c.succeeds("archives shop --credentials-secret s3 --image "+image+" --from "+store.URL("prod"), "(?s)namespace e2e-shop.*FLUSHALL")
 	c.fails(restore+" --until 2020-01-01T00:00:00Z", `TargetUnreachable.*`+time.Now().UTC().Format("2006-"))
 	c.succeeds(restore+" --before-flush", fmt.Sprintf("(?s)Done.*FLUSHALL.*Warning.*e2e-shop.*%d keys restored, 0 evicted", acknowledged))

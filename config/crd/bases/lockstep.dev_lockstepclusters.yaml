@@ -423,7 +423,8 @@ spec:
                           id:
                             description: |-
                               id chooses among the archives of several clusters of that name. Without it the last of a
-                              line of restores is taken; among unrelated ones the restore fails, and lists them.
+                              line of restores is taken; among unrelated ones the restore fails, and lists them. An archive
+                              that was written in another namespace is restored only if id names it.
                             maxLength: 128
                             type: string
                           ifEmpty:

@@ -39,7 +39,7 @@ const (
 	FlagStoreCA = "store-ca-file" // PEM, trusted in addition to the system's roots
 	// FlagHistory chooses within an archive: a History's ID, the beginning of one, or NewestHistory.
 	FlagHistory = "history"
-	// FlagNamespace is recorded by run. Readers prefer the archives of that namespace.
+	// FlagNamespace is recorded by run. Readers take another namespace's archive only if FlagArchive names it.
 	FlagNamespace = "namespace"
 )
 

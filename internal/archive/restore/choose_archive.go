@@ -39,6 +39,17 @@ func (l Location) foreign(r *reader) bool {
 	return l.Namespace != "" && r.provenance.Namespace != "" && r.provenance.Namespace != l.Namespace
 }
 
+// mayRead keeps one manifest, applied in many namespaces, from filling all of them with the data of one.
+func (l Location) mayRead(r *reader) bool {
+	return !l.foreign(r) || l.Archive != "" || l.ShardOf != "" || l.everyNamespace
+}
+
+// onlyForeign says NoBackup, so that a new environment may start empty beside the archives of others.
+func (l Location) onlyForeign(choices string) error {
+	return refuse(control.NoBackup, "the location has no backup of namespace %s "+
+		"(to read another's, give --archive, or archive.id in a spec: %s)", l.Namespace, choices)
+}
+
 // chooseAt prefers the archives that cover a time, but does not leave the namespace for that.
 func (l Location) chooseAt(readers []*reader, at *time.Time) (*reader, error) {
 	hasOwn := slices.ContainsFunc(readers, func(r *reader) bool { return !l.foreign(r) })
@@ -72,7 +83,7 @@ func (r *reader) succeeds(other *reader) bool {
 
 // elsewhere adds to a refusal the other archives that cover a time.
 func (l Location) elsewhere(ctx context.Context, refusal error, tried *reader, at int64) error {
-	l.Archive = ""
+	l.Archive, l.everyNamespace = "", true
 	all, _ := l.readers(ctx) // the refusal stands without the hint
 	if others := filter(all, func(r *reader) bool { return r.Name != tried.Name && len(r.covering(at)) > 0 }); len(others) > 0 {
 		return fmt.Errorf("%w; that time is in archive %s", refusal, enumerate(others))

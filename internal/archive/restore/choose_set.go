@@ -80,10 +80,15 @@ func (l Location) sets(ctx context.Context) (found []*shardSet, _ error) {
 		return nil, l.explainNoSet(ctx, folders)
 	}
 	slices.SortStableFunc(found, func(a, b *shardSet) int { return cmp.Compare(a.from, b.from) })
-	if named := filter(found, func(s *shardSet) bool { return s.Name == l.Set && cmp.Or(l.Archive, s.ID) == s.ID }); len(named) > 0 {
-		return named, nil
+	named := filter(found, func(s *shardSet) bool { return s.Name == l.Set && cmp.Or(l.Archive, s.ID) == s.ID })
+	if len(named) == 0 {
+		return nil, refuse(control.TargetUnreachable, "no set %s has the ID %.128q; there is %s", l.Set, l.Archive, enumerateSets(found))
 	}
-	return nil, refuse(control.TargetUnreachable, "no set %s has the ID %.128q; there is %s", l.Set, l.Archive, enumerateSets(found))
+	own := filter(named, func(s *shardSet) bool { return l.mayRead(s.archives[0]) })
+	if len(own) == 0 {
+		return nil, l.onlyForeign(enumerateSets(named))
+	}
+	return own, nil
 }
 
 // openShard opens the archives of a folder whose newest base names l.Set.
@@ -143,10 +148,8 @@ func (l Location) Shards(ctx context.Context) (int, error) {
 
 // chooseSet follows the rules of choose and chooseAt. has says whether a set has the target.
 func (l Location) chooseSet(sets []*shardSet, has func(*shardSet) bool) (*shardSet, error) {
-	for _, preferred := range []func(*shardSet) bool{func(s *shardSet) bool { return !l.foreign(s.archives[0]) }, has} {
-		if some := filter(sets, preferred); len(some) > 0 {
-			sets = some
-		}
+	if some := filter(sets, has); len(some) > 0 {
+		sets = some
 	}
 	ends := filter(sets, func(s *shardSet) bool {
 		return !slices.ContainsFunc(sets, func(other *shardSet) bool { return other.succeeds(s) })

@@ -13,7 +13,7 @@ const listedFlushes = 20
 
 // List describes the location's archives. It lists all their keys, so its ranges have no hidden hole.
 func (l Location) List(ctx context.Context) ([]control.Listing, error) {
-	l.thorough = true
+	l.thorough, l.everyNamespace = true, true
 	if l.Set != "" {
 		return l.listSet(ctx)
 	}

@@ -22,12 +22,13 @@ import (
 type Location struct {
 	Bucket    bucket.Bucket
 	Archive   string // empty: all that there are
-	Namespace string // whose archives are preferred; may be empty
+	Namespace string // archives of any other are read only if Archive or ShardOf names them; may be empty
 	Set       string // see control.FlagSet; may be empty
 	ShardOf   string // see control.FlagShardOf; may be empty
 	Log       *slog.Logger
 
-	thorough bool // list every key, not only an outline
+	thorough       bool // list every key, not only an outline
+	everyNamespace bool // for listings, which restore nothing
 }
 
 // reader is one archive with its listing.
@@ -71,7 +72,7 @@ func OutcomeOf(err error) control.Outcome {
 	return control.Failed
 }
 
-// readers returns the archives that have a base, of which there is at least one.
+// readers returns the archives that have a base and may be read, of which there is at least one.
 func (l Location) readers(ctx context.Context) (found []*reader, _ error) {
 	names, err := l.Bucket.Folders(ctx, "")
 	if err != nil {
@@ -97,6 +98,10 @@ func (l Location) readers(ctx context.Context) (found []*reader, _ error) {
 	if len(found) == 0 {
 		return nil, cmp.Or(damage, l.explainAbsence(ctx, names))
 	}
+	own := filter(found, l.mayRead)
+	if len(own) == 0 {
+		return nil, cmp.Or(damage, l.onlyForeign(enumerate(found)))
+	}
 	for _, r := range found {
 		if damage != nil {
 			r.warn("another archive was passed over: %v", damage)
@@ -104,9 +109,9 @@ func (l Location) readers(ctx context.Context) (found []*reader, _ error) {
 	}
 	relate(found)
 	if l.ShardOf != "" {
-		return l.ofSet(ctx, found)
+		return l.ofSet(ctx, own)
 	}
-	return found, nil
+	return own, nil
 }
 
 func (l Location) open(ctx context.Context, name string) (_ *reader, err error) {

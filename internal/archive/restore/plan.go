@@ -78,9 +78,6 @@ func (l Location) planPredecessor(ctx context.Context) (plan, error) {
 	if err != nil {
 		return plan{}, err
 	}
-	if readers = slices.DeleteFunc(readers, l.foreign); len(readers) == 0 {
-		return plan{}, refuse(control.NoBackup, "the location has no backup of namespace %s", l.Namespace)
-	}
 	r, err := l.choose(readers)
 	if err != nil {
 		return plan{}, err

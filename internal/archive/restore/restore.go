@@ -99,7 +99,7 @@ func (l Location) Restore(ctx context.Context, target Target, d Destination) (co
 	case err == nil:
 		result, err = d.fill(ctx, p)
 	case d.AllowEmpty && OutcomeOf(err) == control.NoBackup:
-		result = control.Result{Outcome: control.Empty, Message: "the location has no backup, so nothing was restored"}
+		result = control.Result{Outcome: control.Empty, Message: err.Error() + ", so nothing was restored"}
 		err = d.record(result)
 	}
 	if err == nil || untouched || automatic {

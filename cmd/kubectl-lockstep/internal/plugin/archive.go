@@ -120,7 +120,7 @@ func (p *plugin) readerVerb(use, command, short string, examples ...string) (*co
 	q.addFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&q.from, "from", "", "the URL that was the cluster's destination; by default its spec.backup")
-	f.StringVar(&q.archive, "archive", "", "the archive's ID, if several clusters have had that name")
+	f.StringVar(&q.archive, "archive", "", "the archive's ID, if several clusters have had that name, or it is of another namespace")
 	f.StringVar(&q.set, "set", "", "read the archives of the shard set of this name, which need not exist any more")
 	f.StringVar(&q.image, "image", "", "image of the pod that reads the archive; by default the cluster's")
 	f.DurationVar(&p.timeout, "timeout", 0, "give up after this long, such as 5m")

@@ -43,7 +43,7 @@ func (p *plugin) restoreCommand() *cobra.Command {
 	f.BoolVar(&o.target.BeforeFlush, "before-flush", false, "go back to the write before the last FLUSHALL or FLUSHDB")
 	f.StringVarP(&o.manifestPath, "filename", "f", "", "manifest of the new cluster; by default it is like the cluster of --from, or has the defaults")
 	f.StringVar(&o.archive.ClusterName, "source-name", "", "with a URL: the cluster or set that wrote the archive; by default NAME")
-	f.StringVar(&o.archive.ID, "archive", "", "the archive's ID, if several clusters have had that name")
+	f.StringVar(&o.archive.ID, "archive", "", "the archive's ID, if several clusters have had that name, or it is of another namespace")
 	f.StringVar(&o.archive.History, "history", "", "the history's ID, or newest, if the archive has several")
 	f.Int32Var(&o.shards, "shards", 0, "restore a shard set, and scale it to this many shards")
 	o.addFlags(cmd)
