@@ -41,7 +41,7 @@ func (s *Server) cmdACLSave(call *command.Call) {
 		return
 	}
 	file, content := accounts.FileOf(s.config), []byte(s.users.Save())
-	s.withFiles(call, func() error { return durable.Replace(file.Path, content, 0o644) }, func(err error) command.ReplyError {
+	s.withFiles(call, func() error { return durable.Replace(file.Path, content, durable.FileMode) }, func(err error) command.ReplyError {
 		if err != nil {
 			s.log.Warningf("Saving ACL file: %v", err)
 			return errACLSave

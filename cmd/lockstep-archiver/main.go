@@ -16,10 +16,12 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/cmdline"
 	"github.com/lockstep-db/lockstep/internal/trial/trialcommand"
 )
 
 func main() {
+	cmdline.Conceal(cmdline.Passwords)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	context.AfterFunc(ctx, stop) // a second signal kills
 	trimCredentials()

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/internal/cmdline"
 	"github.com/lockstep-db/lockstep/internal/keycopy"
 )
 
@@ -45,6 +46,7 @@ if there are any, or if FROM refuses to show something that has to be checked.
 `
 
 func main() {
+	cmdline.Conceal(cmdline.Passwords)
 	flag.Usage = func() {
 		fmt.Fprint(os.Stderr, usage)
 		flag.PrintDefaults()

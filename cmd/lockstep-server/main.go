@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/cmdline"
 	"github.com/lockstep-db/lockstep/internal/timestamp"
 	"github.com/lockstep-db/lockstep/server"
 	"github.com/lockstep-db/lockstep/server/disk/check"
@@ -58,7 +59,10 @@ filled --for the same NAME before stays as it is, whatever has become of the sou
 The SNAPSHOT "-" is read from standard input.
 `
 
-func main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
+func main() {
+	cmdline.Conceal(config.SecretArgument)
+	os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+}
 
 // run is main with all inputs and outputs as arguments; it returns the exit status.
 func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {

@@ -5,9 +5,11 @@ package main
 import (
 	"os"
 
+	"github.com/lockstep-db/lockstep/internal/cmdline"
 	"github.com/lockstep-db/lockstep/internal/trial/trialcommand"
 )
 
 func main() {
+	cmdline.Conceal(cmdline.Passwords)
 	os.Exit(trialcommand.ExitStatus(trialcommand.New().Execute(), os.Stderr))
 }

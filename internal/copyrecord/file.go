@@ -36,7 +36,7 @@ func Load(dir string) (instance.CopyRecord, error) {
 func Save(dir string, record instance.CopyRecord) error {
 	text, err := json.Marshal(record)
 	if err == nil {
-		err = durable.Replace(filepath.Join(dir, FileName), append(text, '\n'), 0o644)
+		err = durable.Replace(filepath.Join(dir, FileName), append(text, '\n'), durable.FileMode)
 	}
 	if err != nil {
 		return fmt.Errorf("write %s: %w", FileName, err)

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/disk/durable"
 	"github.com/lockstep-db/lockstep/server/process/plaintext"
 )
 
@@ -159,7 +160,7 @@ func roleName(letter byte) string {
 
 // append writes to the end of the file.
 func (l *Logger) append(line []byte) (int, error) {
-	f, err := os.OpenFile(l.file, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
+	f, err := os.OpenFile(l.file, os.O_APPEND|os.O_CREATE|os.O_WRONLY, durable.FileMode)
 	if err != nil {
 		return 0, err
 	}

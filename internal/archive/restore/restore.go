@@ -126,7 +126,7 @@ func (d Destination) record(result control.Result) error {
 	if err != nil {
 		return err
 	}
-	return durable.Replace(d.path(receiptName), data, 0o640)
+	return durable.Replace(d.path(receiptName), data, durable.FileMode)
 }
 
 func (d Destination) fill(ctx context.Context, p plan) (control.Result, error) {

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/lockstep-db/lockstep/server/disk/durable"
 )
 
 // FS is the part of a file system that a log needs. The errors are those of package os: a
@@ -49,7 +51,7 @@ type Disk struct{}
 
 // MakeDir is part of FS.
 func (Disk) MakeDir(path string) error {
-	err := os.Mkdir(path, 0o755)
+	err := os.Mkdir(path, durable.DirMode)
 	if errors.Is(err, os.ErrExist) {
 		return nil
 	}
@@ -83,7 +85,7 @@ func (Disk) Size(path string) (int64, error) {
 
 // Create is part of FS.
 func (Disk) Create(path string) (File, error) {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY|os.O_APPEND, 0o644)
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY|os.O_APPEND, durable.FileMode)
 	if err != nil {
 		return nil, err
 	}

@@ -54,7 +54,7 @@ func (c *checker) snapshotFormat(path string) error {
 		if err != nil {
 			return nil, err
 		}
-		f, err := durable.Create(path, 0o644)
+		f, err := durable.Create(path, durable.FileMode)
 		if err != nil {
 			return nil, err
 		}

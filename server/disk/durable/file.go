@@ -19,6 +19,13 @@ const tempMark = ".temp-"
 // tempDigits is how many hex digits follow the mark.
 const tempDigits = 16
 
+// Modes of what is created to hold data, key names or passwords. The group may read it, so that a backup job can run as
+// another user.
+const (
+	FileMode fs.FileMode = 0o640
+	DirMode  fs.FileMode = 0o750
+)
+
 // File is being written, and does not have its name yet. After Create comes either
 // Complete and then TakeName, or Discard; Discard is harmless at any time before
 // TakeName.
@@ -29,13 +36,15 @@ type File struct {
 }
 
 // Create begins a file that will replace the one at path, or will be new there. It has
-// the permissions of the old one, or perm when there is none. A symbolic link at path
-// stays, and the file that it leads to is replaced.
+// the permissions of the old one, or perm less the umask when there is none. A symbolic
+// link at path stays, and the file that it leads to is replaced.
 func Create(path string, perm fs.FileMode) (*File, error) {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
-	if old, err := os.Stat(path); err == nil {
+	old, err := os.Stat(path)
+	replaces := err == nil
+	if replaces {
 		if !old.Mode().IsRegular() {
 			return nil, &fs.PathError{Op: "replace", Path: path, Err: errors.New("not a regular file")}
 		}
@@ -48,6 +57,9 @@ func Create(path string, perm fs.FileMode) (*File, error) {
 		return nil, err
 	}
 	file := &File{File: f, path: path}
+	if !replaces {
+		return file, nil
+	}
 	if err := f.Chmod(perm); err != nil { // the umask may have taken some away
 		file.Discard()
 		return nil, err

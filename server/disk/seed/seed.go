@@ -138,7 +138,7 @@ func mark(dir, source, owner string) (there bool, err error) {
 		return false, fmt.Errorf("make the new data directory: %w", err)
 	}
 	// Before the data: a directory with data and without this mark is somebody else's.
-	if err := durable.Replace(path, []byte(source), 0o640); err != nil {
+	if err := durable.Replace(path, []byte(source), durable.FileMode); err != nil {
 		return false, fmt.Errorf("note what the data begins with: %w", err)
 	}
 	return false, nil
@@ -159,7 +159,7 @@ func copyTo(path string, from io.Reader) error {
 	if err := durable.RemoveLeftovers(path); err != nil { // no server runs here yet
 		return fmt.Errorf("remove what an interrupted copy has left: %w", err)
 	}
-	err := durable.ReplaceWith(path, 0o640, func(to io.Writer) error {
+	err := durable.ReplaceWith(path, durable.FileMode, func(to io.Writer) error {
 		_, err := io.Copy(to, from)
 		return err
 	})

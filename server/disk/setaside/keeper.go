@@ -240,7 +240,7 @@ func (k *Keeper) removeAllBut(kept string) error {
 	dir := filepath.Join(k.dir, dirName)
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return errors.Join(os.Mkdir(dir, 0o755), durable.SyncDir(k.dir))
+		return errors.Join(os.Mkdir(dir, durable.DirMode), durable.SyncDir(k.dir))
 	}
 	for _, entry := range entries {
 		if filepath.Join(dirName, entry.Name()) != kept {

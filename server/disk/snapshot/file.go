@@ -295,7 +295,7 @@ func (w *File) open() error {
 			return err
 		}
 	}
-	file, err := durable.Create(w.options.Path, 0o644)
+	file, err := durable.Create(w.options.Path, durable.FileMode)
 	if err != nil {
 		w.fail("create", err)
 		return err

@@ -33,7 +33,7 @@ func (c *Config) Rewrite() error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("read config file: %w", err)
 	}
-	if err := durable.Replace(c.file, []byte(c.rewritten(string(old))), 0o644); err != nil {
+	if err := durable.Replace(c.file, []byte(c.rewritten(string(old))), durable.FileMode); err != nil {
 		return fmt.Errorf("replace config file: %w", err)
 	}
 	return nil

@@ -64,7 +64,7 @@ func saveTail(t *link.Tail, db int, past *aof.Reader, dir string) error {
 
 // writeTail makes the file of a tail, with what fill writes.
 func writeTail(t *link.Tail, dir string, fill func(io.Writer) error) error {
-	return durable.ReplaceWith(filepath.Join(dir, TailName(t).String()), 0o644, fill)
+	return durable.ReplaceWith(filepath.Join(dir, TailName(t).String()), durable.FileMode, fill)
 }
 
 // beginTail writes the first commands of a tail, and their database before them.
