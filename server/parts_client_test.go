@@ -51,7 +51,7 @@ func TestTablesOfNamesShrink(t *testing.T) {
 		enter string
 		leave func(s *Server, c *conn, name string)
 	}{
-		"tracked keys": {"GET", func(s *Server, _ *conn, name string) { s.observers.Tracking.Dropped([]byte(name)) }},
+		"tracked keys": {"GET", func(s *Server, _ *conn, name string) { s.observers.Tracking.Dropped(0, []byte(name)) }},
 		"channels":     {"SUBSCRIBE", func(s *Server, c *conn, name string) { ask(s, c, "UNSUBSCRIBE", name) }},
 		"watched keys": {"WATCH", func(s *Server, c *conn, _ string) { ask(s, c, "UNWATCH") }},
 	} {

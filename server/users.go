@@ -21,6 +21,7 @@ func (s *Server) replaceUsers(loaded *acl.Users) {
 		next := loaded.Find(u.Name())
 		otherChannels[u] = next != nil && channelRules(next) != channelRules(u)
 	}
+	s.observers.Tracking.Broadcast()
 	s.users.Replace(loaded)
 	for _, c := range s.conns { // without the primary's stream, which has no user
 		u := s.users.Find(c.user.Name())
@@ -75,6 +76,7 @@ func (h partsHost) PutUser(staged *acl.User) {
 	}
 	// Connections point to their user, so they see its new rules. Only what login derives can get stale.
 	stale := u == s.users.Default() || u.Unrestricted() != staged.Unrestricted()
+	s.observers.Tracking.Broadcast()
 	s.users.Put(staged)
 	if stale {
 		s.usersChanged()
@@ -107,10 +109,20 @@ func (c *conn) loginDefault(s *Server) { c.login(s, s.users.Default(), !s.authRe
 // login sets the user that c acts as. A client that has authenticated stays so, even if
 // the default user gets a password later.
 func (c *conn) login(s *Server, u *acl.User, authenticated bool) {
+	if c.user != nil && c.user != u {
+		c.leaveUser(s)
+	}
 	c.user = u
 	c.set(flagAuthenticated, authenticated)
 	c.set(flagRestricted, !u.Unrestricted())
 	c.parser.Unauthenticated = !authenticated && s.authRequired
+}
+
+// leaveUser settles what c has begun as its present user.
+func (c *conn) leaveUser(s *Server) {
+	if c.tracker().Broadcasts() {
+		s.observers.Tracking.Broadcast()
+	}
 }
 
 // awaitsLogin reports whether a connection needs a password that it has not given.

@@ -224,6 +224,13 @@ func (s *selector) reaches(channel []byte, isPattern bool) bool {
 	return false
 }
 
+// Reads reports whether the user may read a key, with whichever command.
+func (u *User) Reads(database int, key []byte) bool {
+	return u == nil || slices.ContainsFunc(u.selectors, func(s *selector) bool {
+		return s.opens(database) && (s.allKeys || s.touches(key, command.KeyAccess))
+	})
+}
+
 // Reaches reports whether the user may use a channel, or subscribe to a pattern.
 func (u *User) Reaches(channel []byte, isPattern bool) bool {
 	if u == nil {

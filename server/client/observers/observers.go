@@ -83,7 +83,7 @@ func (o *Observers) changed(db int, key []byte) {
 	o.Blocked.Changed(db, key)
 	o.Revealed.Changed(key)
 	if o.Tracking.Clients() > 0 {
-		o.Tracking.Changed(key)
+		o.Tracking.Changed(db, key)
 	}
 	o.Watches.Changed(db, key)
 }

@@ -3,6 +3,7 @@ package observers
 import (
 	"testing"
 
+	"github.com/lockstep-db/lockstep/server/client/acl"
 	"github.com/lockstep-db/lockstep/server/client/admit"
 	"github.com/lockstep-db/lockstep/server/client/blocked"
 	"github.com/lockstep-db/lockstep/server/client/keys"
@@ -21,6 +22,7 @@ type client struct {
 }
 
 func (*client) ID() int64                      { return 1 }
+func (*client) User() *acl.User                { return nil }
 func (*client) RESP3() bool                    { return true }
 func (*client) Listens() bool                  { return false }
 func (*client) Retry() bool                    { return true }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+
+	"github.com/lockstep-db/lockstep/server/client/acl"
 )
 
 // prefixLength says how many prefixes have so many bytes.
@@ -24,11 +26,28 @@ func (t *Table) countPrefix(n int, prefix string) {
 type prefixWatch struct {
 	prefix  string
 	members []*Tracker
-	keys    map[string]*Tracker // keys that changed in this turn, and the client that changed them; nil: several, or none that tracks
+	keys    map[string]change // that changed in this turn
+	writers map[*Tracker]bool // the tracking clients that changed any of them
+}
+
+// change is what has happened to the keys of one name.
+type change struct {
+	by       *Tracker // the client that changed them; nil: several, or none that tracks
+	db       int
+	otherDBs []int
+}
+
+// concerns reports whether c has to hear of the change, and may: the name of a key is often a secret itself.
+func (ch change) concerns(c *Tracker, key []byte) bool {
+	if c.noLoop && ch.by == c {
+		return false
+	}
+	user := c.client.User()
+	return user.Reads(ch.db, key) || slices.ContainsFunc(ch.otherDBs, func(db int) bool { return user.Reads(db, key) })
 }
 
 // notePrefixes keeps a changed key for the next Broadcast.
-func (t *Table) notePrefixes(key []byte, by *Tracker) {
+func (t *Table) notePrefixes(db int, key []byte, by *Tracker) {
 	for _, length := range t.lengths {
 		if length.bytes > len(key) {
 			break
@@ -40,16 +59,26 @@ func (t *Table) notePrefixes(key []byte, by *Tracker) {
 		if len(w.keys) == 0 {
 			t.changed = append(t.changed, w)
 		}
-		if first, noted := w.keys[string(key)]; !noted {
-			w.keys[string(key)] = by
-		} else if first != nil && first != by {
-			w.keys[string(key)] = nil // with NOLOOP, each has to hear of the other's write
+		ch, noted := w.keys[string(key)]
+		if !noted {
+			ch = change{by: by, db: db}
+		}
+		if ch.by != by {
+			ch.by = nil // with NOLOOP, each has to hear of the other's write
+		}
+		if db != ch.db && !slices.Contains(ch.otherDBs, db) {
+			ch.otherDBs = append(ch.otherDBs, db)
+		}
+		w.keys[string(key)] = ch
+		if by != nil {
+			w.writers[by] = true
 		}
 	}
 }
 
 // Broadcast sends the keys that have changed in this turn to the clients in broadcast
-// mode.
+// mode whose users may read them. Call it also before a client's permissions change, so that each change is judged by
+// the permissions of its moment.
 func (t *Table) Broadcast() {
 	if len(t.changed) == 0 {
 		return
@@ -57,20 +86,21 @@ func (t *Table) Broadcast() {
 	slices.SortFunc(t.changed, func(a, b *prefixWatch) int { return strings.Compare(a.prefix, b.prefix) })
 	for _, w := range t.changed {
 		keys := w.changes()
-		everything := keyList(keys...)
-		var writers []*Tracker // only NOLOOP needs them
+		lists := map[audience][]byte{}
 		for _, c := range w.members {
-			if c.noLoop && writers == nil {
-				writers = w.writers(keys)
+			group := w.audienceOf(c)
+			list, made := lists[group]
+			if !made {
+				list = w.listFor(c, keys)
+				lists[group] = list
 			}
-			if !c.noLoop || !slices.Contains(writers, c) {
-				t.sendInvalid(c, everything)
-			} else if others := changedByOthers(keys, writers, c); len(others) > 0 {
-				t.sendInvalid(c, keyList(others...))
+			if list != nil {
+				t.sendInvalid(c, list)
 			}
 		}
+		clear(w.writers)
 		if len(w.keys) > keepChanges {
-			w.keys = map[string]*Tracker{}
+			w.keys = map[string]change{}
 		} else {
 			clear(w.keys)
 		}
@@ -93,21 +123,24 @@ func (w *prefixWatch) changes() [][]byte {
 	return keys
 }
 
-// writers returns for each key the client that has changed it.
-func (w *prefixWatch) writers(keys [][]byte) []*Tracker {
-	writers := make([]*Tracker, len(keys))
-	for i, key := range keys {
-		writers[i] = w.keys[string(key)]
-	}
-	return writers
+// audience is the members that get the same message: those of one user, but for each that leaves out its own writes.
+type audience struct {
+	user   *acl.User
+	writer *Tracker
 }
 
-// changedByOthers returns the keys without those that only c has changed.
-func changedByOthers(keys [][]byte, writers []*Tracker, c *Tracker) (others [][]byte) {
-	for i, key := range keys {
-		if writers[i] != c {
-			others = append(others, key)
-		}
+func (w *prefixWatch) audienceOf(c *Tracker) audience {
+	if c.noLoop && w.writers[c] {
+		return audience{writer: c}
 	}
-	return others
+	return audience{user: c.client.User()}
+}
+
+// listFor encodes the changed keys that concern c; nil if none does.
+func (w *prefixWatch) listFor(c *Tracker, keys [][]byte) []byte {
+	keys = slices.DeleteFunc(slices.Clone(keys), func(key []byte) bool { return !w.keys[string(key)].concerns(c, key) })
+	if len(keys) == 0 {
+		return nil
+	}
+	return keyList(keys...)
 }

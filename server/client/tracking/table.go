@@ -1,6 +1,6 @@
 // Package tracking is the server's side of client-side caching. A client that tracks gets a message
 // when keys that it may have cached become invalid. In the default mode these are keys that it has
-// read, and it gets one message for each; in broadcast mode they are all keys with a prefix.
+// read, and it gets one message for each; in broadcast mode they are all keys with a prefix that its user may read.
 //
 // A Table remembers only the name of a key, and not the database. So a client that works on several
 // may get needless messages. The reactor owns it. It knows neither sockets nor data.
@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/lockstep-db/lockstep/server/client/acl"
 	"github.com/lockstep-db/lockstep/server/client/keys"
 	"github.com/lockstep-db/lockstep/server/data/command"
 )
@@ -18,6 +19,7 @@ import (
 // Client is the Session of a call, as this package sees it.
 type Client interface {
 	ID() int64
+	User() *acl.User
 	RESP3() bool
 	// Listens reports whether it has subscribed to a channel.
 	Listens() bool
@@ -89,14 +91,14 @@ func (t *Table) Ran(id int64, spec *command.Spec, args [][]byte, refs *keys.Refs
 }
 
 // Changed is called for a key that the running command has changed.
-func (t *Table) Changed(key []byte) { t.invalidate(key, t.trackers[t.host.Executing()]) }
+func (t *Table) Changed(db int, key []byte) { t.invalidate(db, key, t.trackers[t.host.Executing()]) }
 
 // Dropped is for expiry and eviction, which are no client's own write.
-func (t *Table) Dropped(key []byte) { t.invalidate(key, nil) }
+func (t *Table) Dropped(db int, key []byte) { t.invalidate(db, key, nil) }
 
 // invalidate has the client that has changed the key in by, if that tracks.
-func (t *Table) invalidate(key []byte, by *Tracker) {
-	t.notePrefixes(key, by)
+func (t *Table) invalidate(db int, key []byte, by *Tracker) {
+	t.notePrefixes(db, key, by)
 	t.invalidateReaders(key, by)
 }
 

@@ -82,7 +82,7 @@ func (t *Table) start(client Client, o *options) {
 	for _, prefix := range c.prefixes {
 		w := t.prefixes[prefix]
 		if w == nil {
-			w = &prefixWatch{prefix: prefix, keys: map[string]*Tracker{}}
+			w = &prefixWatch{prefix: prefix, keys: map[string]change{}, writers: map[*Tracker]bool{}}
 			t.prefixes[prefix] = w
 			t.countPrefix(1, prefix)
 		}

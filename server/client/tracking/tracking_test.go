@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/lockstep-db/lockstep/server/client/acl"
 	"github.com/lockstep-db/lockstep/server/client/keys"
 	"github.com/lockstep-db/lockstep/server/client/parttest"
 	"github.com/lockstep-db/lockstep/server/data/command"
@@ -14,9 +15,10 @@ type client struct {
 	id int64
 }
 
-func (c *client) ID() int64   { return c.id }
-func (*client) RESP3() bool   { return true }
-func (*client) Listens() bool { return false }
+func (c *client) ID() int64     { return c.id }
+func (*client) User() *acl.User { return nil }
+func (*client) RESP3() bool     { return true }
+func (*client) Listens() bool   { return false }
 
 type rig struct {
 	*parttest.Host
@@ -49,8 +51,8 @@ func TestAReaderIsToldOnceAndAWriterAfterItsReply(t *testing.T) {
 		r.reads(c, "k")
 	}
 	r.executing = writer.id
-	r.table.Changed([]byte("k"))
-	r.table.Changed([]byte("k"))
+	r.table.Changed(0, []byte("k"))
+	r.table.Changed(0, []byte("k"))
 	reader.Expect(t, "invalidate k")
 	writer.Expect(t, "")
 	r.table.Release(r.table.Of(writer.id))
@@ -84,7 +86,7 @@ func TestPrefixesThatNoWriteTouchesCostNothing(t *testing.T) {
 	r, c, other := newRig(t)
 	r.Do(c, "client tracking on bcast prefix t: prefix longer:")
 	write := func() {
-		r.table.Dropped([]byte("t:"))
+		r.table.Dropped(0, []byte("t:"))
 		r.table.Broadcast()
 		c.Expect(t, "invalidate t:")
 	}

@@ -71,7 +71,7 @@ type Env struct {
 	Touched func(db int, key []byte)
 	// Dropped is called before Touched when expiry or eviction has changed the key, and not
 	// the command that happens to run. nil: no client needs it.
-	Dropped func(key []byte)
+	Dropped func(db int, key []byte)
 	// Emptied is called before all keys of a database vanish at once, Swapped after two
 	// databases have traded places. nil: no client watches.
 	Emptied func(db int)
@@ -206,7 +206,7 @@ func (c *Call) touchIn(db int, key []byte) {
 // TouchDropped tells watchers that expiry or eviction has removed a key, or fields of it.
 func (env *Env) TouchDropped(db int, key []byte) {
 	if env.Dropped != nil {
-		env.Dropped(key)
+		env.Dropped(db, key)
 	}
 	if env.Touched != nil {
 		env.Touched(db, key)
