@@ -16,16 +16,17 @@ const (
 // replaceUsers makes the users of a file effective. It disconnects clients whose user no longer
 // exists, and subscribers that may no longer listen to one of their channels.
 func (s *Server) replaceUsers(loaded *acl.Users) {
-	otherChannels := map[*acl.User]bool{} // once for each user: thousands of connections may share one with long rules
+	otherChannels := map[string]*acl.User{} // once for each user: thousands of connections may share one with long rules
 	for _, u := range s.users.Sorted() {
-		next := loaded.Find(u.Name())
-		otherChannels[u] = next != nil && channelRules(next) != channelRules(u)
+		if next := loaded.Find(u.Name()); next == nil || channelRules(next) != channelRules(u) {
+			otherChannels[u.Name()] = next
+		}
 	}
 	s.observers.Tracking.Broadcast()
 	s.users.Replace(loaded)
 	for _, c := range s.conns { // without the primary's stream, which has no user
 		u := s.users.Find(c.user.Name())
-		if u == nil || otherChannels[c.user] && !c.mayListen(u) {
+		if u == nil || !c.mayListen(otherChannels) {
 			s.expel(c)
 			continue
 		}
@@ -43,8 +44,14 @@ func channelRules(u *acl.User) string {
 	return all
 }
 
-// mayListen reports whether a user may listen to everything that c listens to.
-func (c *conn) mayListen(u *acl.User) bool { return c.subs.Within(u.Reaches) }
+// mayListen reports whether c's subscriptions outlast a change of the users who made them. changed has the new users by
+// name, and nil for deleted ones.
+func (c *conn) mayListen(changed map[string]*acl.User) bool {
+	return len(changed) == 0 || c.subs.Within(c.user.Name(), func(user string, channel []byte, isPattern bool) bool {
+		next, isChanged := changed[user]
+		return !isChanged || (next != nil && next.Reaches(channel, isPattern))
+	})
+}
 
 // UsersFixed implements accounts.Host.
 func (h partsHost) UsersFixed() command.ReplyError {
@@ -56,7 +63,11 @@ func (h partsHost) UsersFixed() command.ReplyError {
 
 // UsersDeleted implements accounts.Host.
 func (h partsHost) UsersDeleted(deleted map[*acl.User]bool) {
-	for _, c := range h.s.connsWhere(func(c *conn) bool { return deleted[c.user] }) {
+	gone := map[string]*acl.User{}
+	for u := range deleted {
+		gone[u.Name()] = nil
+	}
+	for _, c := range h.s.connsWhere(func(c *conn) bool { return deleted[c.user] || !c.mayListen(gone) }) {
 		h.s.expel(c)
 	}
 }
@@ -70,7 +81,8 @@ func (h partsHost) PutUser(staged *acl.User) {
 		return
 	}
 	if channelRules(u) != channelRules(staged) {
-		for _, c := range s.connsWhere(func(c *conn) bool { return c.user == u && !c.mayListen(staged) }) {
+		changed := map[string]*acl.User{u.Name(): staged}
+		for _, c := range s.connsWhere(func(c *conn) bool { return !c.mayListen(changed) }) {
 			s.expel(c)
 		}
 	}
@@ -120,6 +132,7 @@ func (c *conn) login(s *Server, u *acl.User, authenticated bool) {
 
 // leaveUser settles what c has begun as its present user.
 func (c *conn) leaveUser(s *Server) {
+	c.subs.LeaveUser(c.user.Name())
 	if c.tracker().Broadcasts() {
 		s.observers.Tracking.Broadcast()
 	}

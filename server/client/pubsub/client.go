@@ -59,14 +59,32 @@ func (c *Subscriber) Bytes() int {
 	return c.subs.bytes
 }
 
-// Within reports whether all that it listens to is allowed.
-func (c *Subscriber) Within(allowed func(name []byte, pattern bool) bool) bool {
+// LeaveUser is called before the client logs in as another user. Its subscriptions stay those of the user who made them.
+func (c *Subscriber) LeaveUser(user string) {
+	if c.subs == nil {
+		return
+	}
+	for kind := range kinds {
+		for _, sub := range c.subs.byName[kind] {
+			if sub.user == nil {
+				sub.user = &user
+			}
+		}
+	}
+}
+
+// Within reports whether each subscription is allowed to the user who made it. present is the client's user now.
+func (c *Subscriber) Within(present string, allowed func(user string, name []byte, pattern bool) bool) bool {
 	if c.subs == nil {
 		return true
 	}
 	for kind := range kinds {
-		for name := range c.subs.byName[kind] {
-			if !allowed([]byte(name), kind == Pattern) {
+		for name, sub := range c.subs.byName[kind] {
+			user := present
+			if sub.user != nil {
+				user = *sub.user
+			}
+			if !allowed(user, []byte(name), kind == Pattern) {
 				return false
 			}
 		}

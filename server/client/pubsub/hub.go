@@ -58,6 +58,7 @@ type subscription struct {
 	topic *topic
 	at    int // in topic.members
 	order int64
+	user  *string // the name of the user who made it; nil: the client's present one
 }
 
 // add subscribes a client to a topic.

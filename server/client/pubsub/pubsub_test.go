@@ -55,7 +55,8 @@ func TestMessagesReachTheirSubscribers(t *testing.T) {
 	hub.host = &host{replayed: true}
 	h.Do(c, "publish news old")
 	c.Expect(t, "")
-	if c.subs.Bytes() != keys.Interest("n*")+keys.Interest("news") || c.subs.Within(func(_ []byte, pattern bool) bool { return !pattern }) {
+	isChannel := func(_ string, _ []byte, pattern bool) bool { return !pattern }
+	if c.subs.Bytes() != keys.Interest("n*")+keys.Interest("news") || c.subs.Within("", isChannel) {
 		t.Errorf("the client does not have a pattern and a channel, but %d bytes", c.subs.Bytes())
 	}
 	if hub.UnsubscribeAll(&c.subs); hub.Clients()+hub.Topics(Pattern)+hub.Topics(Shard)+c.subs.Bytes() != 0 {
