@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"fmt"
 	"net"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/uplink"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // answerTimeout outlasts the fork of a large source, during which it answers nothing.
@@ -68,6 +70,8 @@ type sourceState struct {
 	countsReplicas   bool // it has min-replicas-to-write
 	keys             int64
 	dataBytes        int64 // memory, without what the empty server, its clients and its replication take
+	maxmemory        int64 // 0: there is no limit
+	countedBytes     int64 // memory that counts against maxmemory
 
 	id, formerID string
 	offset       int64
@@ -98,6 +102,7 @@ func parseState(info string) sourceState {
 	s.replica = fields["role"] == "slave"
 	s.lacksData = number("loading") == 1 || (s.replica && fields["master_link_status"] != "up")
 	_, s.countsReplicas = fields["min_slaves_good_slaves"]
+	s.maxmemory, s.countedBytes = number("maxmemory"), number("used_memory")-number("mem_not_counted_for_evict")
 	s.dataBytes = number("used_memory")
 	for _, other := range []string{
 		"used_memory_startup", "mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal", "mem_aof_buffer",
@@ -123,7 +128,7 @@ func leadingNumber(text string) int64 {
 const oldestMajor = 7
 
 // unfit says why a trial cannot begin with this source; nil if it can.
-func (s sourceState) unfit(allowPrimary bool) error {
+func (s sourceState) unfit(o Options) error {
 	switch {
 	case s.sentinel:
 		return &Cause{
@@ -140,8 +145,22 @@ func (s sourceState) unfit(allowPrimary bool) error {
 			Problem: "the source is loading its data, or is a replica that is disconnected from its primary",
 			Remedy:  "Try again when INFO shows loading:0 and, on a replica, master_link_status:up",
 		}
+	case s.lacksMemoryForBacklog() && !o.AllowFull:
+		return &Cause{
+			Problem: fmt.Sprintf("the source would create a backlog of %s for the trial, with only %s left below its maxmemory, "+
+				"so it would evict keys or refuse writes, also for repl-backlog-ttl afterwards",
+				human.Bytes(s.backlogSize), human.Bytes(max(0, s.maxmemory-s.countedBytes))),
+			Remedy: "Name a replica as the source, raise its maxmemory, lower its repl-backlog-size, or accept that with --allow-full",
+		}
 	}
-	return s.wouldCountTheTrial(allowPrimary)
+	return s.wouldCountTheTrial(o.AllowPrimary)
+}
+
+// lacksMemoryForBacklog reports whether the first PSYNC would bring the source to its maxmemory. A backlog takes a little more
+// than its size, and the buffers of clients vary, so a quarter more has to be free.
+func (s sourceState) lacksMemoryForBacklog() bool {
+	hasBacklog := s.backlogFirst != 0
+	return !hasBacklog && s.maxmemory > 0 && s.countedBytes+s.backlogSize+s.backlogSize/4 > s.maxmemory
 }
 
 // wouldCountTheTrial refuses a primary that would accept writes on the strength of the trial, which keeps none of them.

@@ -26,6 +26,7 @@ type Options struct {
 	For    time.Duration // how long to follow the source once the first snapshot has arrived
 	// AllowPrimary accepts a primary with min-replicas-to-write, although it counts the trial as a replica.
 	AllowPrimary bool
+	AllowFull    bool   // accept a source whose maxmemory has no room for a backlog
 	Scratch      string // a directory; empty: the system's
 	Keep         bool   // leave the recording in Scratch, as an archive
 
@@ -133,7 +134,7 @@ func (t *trial) examine(ctx context.Context) (sourceState, error) {
 		return state, err
 	}
 	t.report.describeSource(state)
-	if err := state.unfit(t.AllowPrimary); err != nil {
+	if err := state.unfit(t.Options); err != nil {
 		return state, err
 	}
 	if err := t.checkCommands(ctx); err != nil {

@@ -59,7 +59,7 @@ func TestWhichSourcesAreUnfit(t *testing.T) {
 		"redis_version:8.0.0\nrole:slave\nmaster_link_status:up\nmin_slaves_good_slaves:0": "",
 		"redis_version:7.2.4\nvalkey_version:9.1.0\nserver_mode:sentinel":                  "Sentinel",
 	} {
-		err := parseState(info).unfit(false)
+		err := parseState(info).unfit(Options{})
 		if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 			t.Errorf("%q: %v, want %q", info, err, want)
 		}

@@ -62,6 +62,8 @@ func New() *cobra.Command {
 	f.DurationVar(&t.options.For, "for", 10*time.Minute, "how long to follow the source's writes")
 	f.BoolVar(&t.options.AllowPrimary, "allow-primary", false,
 		"accept a primary with min-replicas-to-write, which counts the trial as a replica")
+	f.BoolVar(&t.options.AllowFull, "allow-full", false,
+		"accept a source whose maxmemory has no room for a backlog, so that it may evict keys or refuse writes")
 	f.StringVar(&t.options.Scratch, control.FlagScratch, "", "a directory with space for two snapshots and the stream (default $TMPDIR)")
 	f.BoolVar(&t.options.Keep, "keep", false, "leave the recording in the scratch directory, as an archive that restore can load")
 	f.BoolVar(&t.anonymous, "anonymous", false, "leave the names of keys, libraries, hosts and users out of the report")

@@ -44,6 +44,23 @@ func TestAPrimaryThatCountsItsReplicasIsRefused(t *testing.T) {
 	expect(t, replica.try(promoted, forLong), trial.Incomplete, "--allow-primary", "the source made 1 snapshot")
 }
 
+func TestASourceWithoutMemoryForABacklogIsRefused(t *testing.T) {
+	for _, peer := range []string{rig.Redis, "valkey91"} {
+		t.Run(peer, func(t *testing.T) {
+			t.Parallel()
+			s := start(t, peer, "--maxmemory", "12mb") // less than its repl-backlog-size
+			expect(t, s.try(nil), trial.Incomplete, "maxmemory", "--allow-full")
+			if s.number("repl_backlog_active") != 0 {
+				t.Error("the source has a backlog")
+			}
+			expect(t, s.try(nil, func(o *trial.Options) { o.AllowFull = true }), trial.Same)
+			t.Log("a backlog that exists costs nothing more")
+			expect(t, s.try(nil), trial.Same)
+			expect(t, start(t, peer, "--maxmemory", "32mb").try(nil), trial.Same)
+		})
+	}
+}
+
 func TestASentinelDoesNotPromoteTheTrial(t *testing.T) {
 	t.Parallel()
 	s := start(t, rig.Redis)
