@@ -17,6 +17,8 @@ import (
 // with some records: whole commands, behind their offset, length and checksum. When one half is
 // full, the other one is used anew, but only if the file has what it held.
 //
+// The last bytes are a second mark, and the offset up to which writes were answered that neither the halves nor the file had.
+//
 // A process that is killed leaves at most one record that is not whole, the last one, and its
 // checksum tells. After a loss of power there is no buffer, and the file is all there is.
 type buffer struct {
@@ -44,10 +46,14 @@ const (
 	bufferSize = 1 << 20
 	bufferHead = 16 // mark, offset
 	recordHead = 16 // offset, length, checksum
+	bufferFoot = 16 // mark, offset
 )
 
 // bufferMark has the version of the format in its last byte.
 var bufferMark = [8]byte{'L', 'O', 'C', 'K', 'S', 'T', 'E', 1}
+
+// footMark tells a foot from the records with which a buffer of 0.8.0 ends.
+const footMark = "ANSWERED"
 
 func newBuffer(name string, memory []byte, remove func()) *buffer {
 	b := &buffer{name: name, memory: memory, remove: remove}
@@ -55,6 +61,8 @@ func newBuffer(name string, memory []byte, remove func()) *buffer {
 	for i, half := range halves(memory) {
 		b.half[i].p = half
 	}
+	b.half[1].p = b.half[1].p[:len(b.half[1].p)-bufferFoot]
+	copy(memory[len(memory)-bufferFoot:], footMark)
 	return b
 }
 
@@ -106,6 +114,22 @@ func (b *buffer) wrote(offset int64) { atomic.StoreInt64(writtenIn(b.memory), of
 // writtenIn is where a buffer says how far the file has the stream. A process that is killed must not
 // leave half a number, which only an atomic store guarantees.
 func writtenIn(memory []byte) *int64 { return (*int64)(unsafe.Pointer(&memory[len(bufferMark)])) }
+
+// answeredIn is where a buffer has the offset of its foot.
+func answeredIn(memory []byte) *int64 {
+	return (*int64)(unsafe.Pointer(&memory[len(memory)-bufferFoot+len(footMark)]))
+}
+
+// lacksAnswered returns an error if the buffer of an earlier process says that writes behind offset were answered.
+func lacksAnswered(memory []byte, offset int64) error {
+	if len(memory) != bufferSize || string(memory[len(memory)-bufferFoot:][:len(footMark)]) != footMark {
+		return nil
+	}
+	if answered := atomic.LoadInt64(answeredIn(memory)); answered > offset {
+		return fmt.Errorf("the disk was too slow for the last %d bytes, which the shared memory had no room for", answered-offset)
+	}
+	return nil
+}
 
 func putRecord(p []byte, offset int64, commands []byte) {
 	binary.LittleEndian.PutUint64(p, uint64(offset))

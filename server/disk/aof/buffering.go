@@ -1,11 +1,13 @@
 package aof
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -36,6 +38,16 @@ func (l *Log) hold(commands []byte) bool {
 		return false
 	}
 	return b.add(l.end, commands, written) && b.begin <= written
+}
+
+// Answered notes that writes up to offset are acknowledged although they are not Written, so that the next start can tell if they
+// are lost. Without a buffer there is no place for the note.
+func (l *Log) Answered(offset int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.buffer != nil {
+		atomic.StoreInt64(answeredIn(l.buffer.memory), offset)
+	}
 }
 
 // Flush has everything written that waits in shared memory.
@@ -174,6 +186,7 @@ func (r *replay) recall() error {
 		r.end.Missing = err
 		return nil
 	}
+	r.end.Missing = cmp.Or(r.end.Missing, lacksAnswered(held, r.end.Offset+int64(len(commands))))
 	if strings.HasPrefix(r.buffer, r.owner) {
 		r.end.left = func() { memory.Remove(r.buffer) }
 	}

@@ -468,7 +468,7 @@ type Rewrite struct {
 // Path is where the snapshot belongs.
 func (r *Rewrite) Path() string { return r.path }
 
-// Divided is closed when AwaitListed no longer waits. Until then the log needs several syncs in a row, and writes wait for them.
+// Divided is closed when AwaitListed no longer waits. Until then the log needs the time of two syncs, and writes wait for them.
 func (r *Rewrite) Divided() <-chan struct{} { return r.divided }
 
 // AwaitListed waits until the manifest has the Path, and returns why it has not. Only then may the snapshot take

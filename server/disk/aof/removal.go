@@ -15,6 +15,8 @@ type removal struct {
 	began int64         // a stamp
 	ended chan struct{} // closed when gone is set
 	gone  []string
+	// endIsQueued says that a job in the queue will finish it.
+	endIsQueued bool
 
 	// The files take their room until the end. So Progress goes on from the sizes that it had before: it
 	// adds these bytes, which may be negative, to the new ones.
@@ -65,12 +67,24 @@ func (w *writer) removingSince() int64 {
 	return w.removal.began
 }
 
-// removalEnded is closed when finishRemoval need not wait; nil without a removal.
+// removalEnded is closed when finishRemoval need not wait; nil if there is nothing to queue.
 func (w *writer) removalEnded() <-chan struct{} {
-	if w.removal == nil {
+	if w.removal == nil || w.removal.endIsQueued {
 		return nil
 	}
 	return w.removal.ended
+}
+
+// queueEndOfRemoval has the removal finished behind the commands that are queued. Those may have waited for the two syncs of the
+// change that began the removal, and the next manifest takes two more.
+func (w *writer) queueEndOfRemoval() {
+	r := w.removal
+	r.endIsQueued = true
+	w.log.do(func() {
+		if w.removal == r {
+			_ = w.finishRemoval() // Progress tells of a failure
+		}
+	})
 }
 
 // finishRemoval waits for the removal, if there is one, and takes its files off the list. After an error

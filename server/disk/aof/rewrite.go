@@ -1,12 +1,14 @@
 package aof
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -17,19 +19,26 @@ var errInterrupted = errors.New("the log was interrupted while its new base was 
 // begin makes a file that starts at position, and lists it as what part says, together with a base
 // that is to come. after is the number of the file that leads to position; 0 when none does. The
 // log goes on writing the present file. After an error the list is as it was, or the log is given up.
-func (w *writer) begin(seq int64, position Position, p part, others manifest, after int64) (*segment, error) {
+//
+// Writes wait meanwhile, so begin takes the time of only two syncs. The new file, its name and the draft of the manifest are
+// synced side by side, and awaitOld awaits a sync of the present file that runs beside them. Then the manifest's name is synced.
+func (w *writer) begin(seq int64, position Position, p part, others manifest, after int64, awaitOld func() error) (*segment, error) {
 	if err := w.FS.MakeDir(w.Dir); err != nil {
 		return nil, err
 	}
-	next, err := w.newSegment(seq, position, after)
+	added := manifest{{name: w.baseName(seq), seq: seq, part: waste}, {name: w.tailName(seq), seq: seq, part: p, headed: true}}
+	m := slices.Concat(others, added)
+	next, err := w.newSegment(seq, position, after, m)
 	for w.madeRoom(err) {
-		next, err = w.newSegment(seq, position, after)
+		next, err = w.newSegment(seq, position, after, m)
 	}
 	if err != nil {
 		return nil, err
 	}
-	added := manifest{{name: w.baseName(seq), seq: seq, part: waste}, {name: next.name, seq: seq, part: p, headed: true}}
-	if err := w.list(slices.Concat(others, added)); err != nil {
+	if err = awaitOld(); err == nil {
+		err = w.replaceManifest(m, true)
+	}
+	if err != nil {
 		err = errors.Join(err, next.file.Close())
 		if !w.unsure { // no manifest has its name, so nobody else would remove it
 			_ = w.FS.Remove(w.path(next.name)) // best effort: it has a few bytes
@@ -39,15 +48,34 @@ func (w *writer) begin(seq int64, position Position, p part, others manifest, af
 	return next, nil
 }
 
+// noOldFile is awaitOld of begin if the log writes no file.
+func noOldFile() error { return nil }
+
+// sideBySide runs steps at the same time, and returns the error of the first in the list that has failed.
+func sideBySide(steps ...func() error) error {
+	errs := make([]error, len(steps))
+	var running sync.WaitGroup
+	for i, step := range steps {
+		running.Go(func() { errs[i] = step() })
+	}
+	running.Wait()
+	return cmp.Or(errs...)
+}
+
 // list replaces the manifest. If that fails so late that the disk may have either one, nothing
 // more may be added to the files that either names. An earlier failure changes nothing.
-func (w *writer) list(m manifest) error {
+func (w *writer) list(m manifest) error { return w.replaceManifest(m, false) }
+
+// replaceManifest is list. drafted says that the draft of m is durable already.
+func (w *writer) replaceManifest(m manifest, drafted bool) error {
 	renamed := false
 	put := func() error {
-		if err := w.draftManifest(m); err != nil {
-			return err
+		if !drafted {
+			if err := w.draftManifest(m); err != nil {
+				return err
+			}
 		}
-		renamed = true
+		drafted, renamed = false, true
 		return w.adoptManifest()
 	}
 	err := put()
@@ -66,8 +94,8 @@ func (w *writer) list(m manifest) error {
 	return nil
 }
 
-// newSegment makes a file that begins at position, durably.
-func (w *writer) newSegment(seq int64, position Position, after int64) (*segment, error) {
+// newSegment makes a file that begins at position, and the draft of a manifest that lists it, durably.
+func (w *writer) newSegment(seq int64, position Position, after int64, m manifest) (*segment, error) {
 	var salt [4]byte
 	rand.Read(salt[:])
 	name := w.tailName(seq)
@@ -88,10 +116,8 @@ func (w *writer) newSegment(seq int64, position Position, after int64) (*segment
 	}
 	_, err = file.Write(line)
 	if err == nil {
-		err = file.Sync()
-	}
-	if err == nil {
-		err = w.FS.SyncDir(w.Dir) // the name must be on disk before the manifest lists it
+		syncName := func() error { return w.FS.SyncDir(w.Dir) } // the name must be on disk before the manifest lists it
+		err = sideBySide(file.Sync, syncName, func() error { return w.draftManifest(m) })
 	}
 	if err != nil {
 		_ = file.Close()              // it is of no use
@@ -105,17 +131,19 @@ func (w *writer) newSegment(seq int64, position Position, after int64) (*segment
 // divide ends the present file at position and begins another one, so that a snapshot of this
 // moment can take the place of everything before it.
 func (w *writer) divide(seq int64, position Position) error {
-	p, after := waste, int64(0) // the files do not lead here yet
+	p, after, awaitOld := waste, int64(0), noOldFile // the files do not lead here yet
 	if w.complete {
-		// Whatever is not the last file must be whole.
-		if !w.reaches(position) || !w.syncNow() {
+		if !w.reaches(position) {
 			return w.err
 		}
-		p, after = tail, w.seq
+		p, after, awaitOld = tail, w.seq, w.beginLastSync() // whatever is not the last file must be whole
 	} else {
 		w.giveUp(w.err) // what an earlier attempt has begun
 	}
-	next, err := w.begin(seq, position, p, w.files, after)
+	next, err := w.begin(seq, position, p, w.files, after, awaitOld)
+	if failure := awaitOld(); failure != nil {
+		return failure
+	}
 	if err != nil {
 		return fmt.Errorf("begin a file of the log: %w", err)
 	}
@@ -330,9 +358,9 @@ func (w *writer) resume(seq int64, end End, position Position, waits func(error)
 		}
 	}
 	w.past = before // begin may need their room
-	next, err := w.begin(seq, position, tail, found, after)
+	next, err := w.begin(seq, position, tail, found, after, noOldFile)
 	for w.awaitRoom(err, LacksRoomToGoOn, waits) {
-		next, err = w.begin(seq, position, tail, found, after)
+		next, err = w.begin(seq, position, tail, found, after, noOldFile)
 	}
 	if err != nil {
 		return fmt.Errorf("go on with the log: %w", err)

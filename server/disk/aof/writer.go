@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -114,7 +115,7 @@ func (w *writer) run() {
 		w.keepSynced()
 		select {
 		case <-w.removalEnded():
-			_ = w.finishRemoval() // Progress tells of a failure
+			w.queueEndOfRemoval()
 		default:
 		}
 		w.keepBuffer()
@@ -281,6 +282,34 @@ func (w *writer) syncNow() bool {
 	}
 	w.synced, w.grouping.unsynced = w.position.Offset, 0
 	return true
+}
+
+// beginLastSync begins to sync all of the file, to which nothing may be written until await has returned. await may be called
+// again. After a failure the log is given up.
+func (w *writer) beginLastSync() (await func() error) {
+	file, rest := w.file, make(chan error, 1)
+	if w.syncing { // that sync may not cover the end, and to wait for it first would add its time
+		go func() { rest <- file.Sync() }()
+	} else {
+		w.syncBeside()
+		rest <- nil
+	}
+	return sync.OnceValue(func() error {
+		if Policy(w.log.policy.Load()) == Always { // a disk that hangs is noticed as soon as in any other sync
+			w.asked.Store(stamp())
+			defer w.asked.Store(0)
+		}
+		err := <-rest
+		w.awaitSync()
+		if err != nil && w.file != nil {
+			w.failSync(err)
+		}
+		if w.file == nil {
+			return w.err
+		}
+		w.synced, w.grouping.unsynced = w.position.Offset, 0
+		return nil
+	})
 }
 
 func (w *writer) failSync(err error) {

@@ -67,9 +67,9 @@ func (b Backlog) QueueLimit(full int64) float64 {
 	return float64(left) / (queueHorizon + b.seconds(b.Unwritten))
 }
 
-// NewFileTakes estimates for how long the AOF would be Blocked if it began a new file now. The old file must be durable
-// first, and then the new one and the manifest with their names.
+// NewFileTakes estimates for how long the AOF would be Blocked if it began a new file now. The old file, the new one and
+// the manifest must be durable first, and then the manifest's name.
 func (b Backlog) NewFileTakes() time.Duration {
-	const syncs = 5
+	const syncs = 2
 	return time.Duration(b.seconds(b.Queued+b.Unwritten)*float64(time.Second)) + syncs*b.Latency
 }

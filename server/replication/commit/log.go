@@ -18,6 +18,8 @@ type Log interface {
 	Commit() (waiting int64, kept bool)
 	// Flush has the bytes in shared memory written to the file.
 	Flush()
+	// Answered notes for the next process that writes up to offset are acknowledged, although a kill would lose them.
+	Answered(offset int64)
 	// Rename records that the stream has another replication ID from the position on.
 	Rename(at aof.Position)
 	// Rotate begins another file at the position.

@@ -129,6 +129,9 @@ func (c *Core) poll() aof.Progress {
 		// disk may never get the write.
 		c.raiseSafe(p.Written)
 	default:
+		if answered := min(l.written, c.tickets.offset(l.lastChange)); answered > p.Written {
+			l.queue.Answered(answered)
+		}
 		c.raiseSafe(l.written) // replies wait for a slow disk no longer than replicas do
 	}
 	return p

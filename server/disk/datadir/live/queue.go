@@ -29,6 +29,7 @@ func (q queue) Rename(at aof.Position) { q.files.Rename(at) }
 func (q queue) Rotate(at aof.Position) { q.files.Rotate(at) }
 func (q queue) SetPolicy(p aof.Policy) { q.files.SetPolicy(p) }
 func (q queue) Waiting() int64         { return q.files.Waiting() }
+func (q queue) Answered(offset int64)  { q.files.Answered(offset) }
 func (q queue) Await()                 { q.files.Await() }
 
 func (q queue) SetBuffered(on bool) {

@@ -335,6 +335,9 @@ func (l *Log) SetPolicy(p aof.Policy) {
 	}
 }
 
+// Answered implements commit.Log. The model's next process is told nothing.
+func (l *Log) Answered(int64) {}
+
 // SetBuffered implements commit.Log.
 func (l *Log) SetBuffered(on bool) {
 	l.buffered = on
