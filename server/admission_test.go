@@ -5,6 +5,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/instance/instancetest"
+	"github.com/lockstep-db/lockstep/server/client/acl"
 	"github.com/lockstep-db/lockstep/server/client/admit"
 	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication/commit"
@@ -17,7 +18,8 @@ func stillPrimary(t *testing.T) *Server {
 	cfg.Managed, cfg.APICertFile, cfg.APIKeyFile, cfg.APICAFile = true, files.Cert, files.Key, files.CA
 	s := stillServerWith(t, cfg)
 	s.repl.Keep()
-	s.serveEverybody()
+	s.managed.users.awaited = false
+	s.replaceUsers(acl.New(s.commands, cfg.Databases, true))
 	var st instance.Status
 	s.core.Describe(&st, s.clock.Elapsed())
 	if err := s.core.Promote(instance.PromoteRequest{Epoch: 1, Members: 1, LeaseMillis: 60_000, BootID: s.runID, StatusSeq: st.Seq}, nil); err != nil {

@@ -99,6 +99,10 @@ type conn struct {
 	replica *link.Feed // its side of replication, when this is a replica
 	session commit.Session
 
+	published commit.Ticket // of its last message in quorum mode, for which WAIT waits, but no reply
+	heldReads heldReads
+	catchUp   catchUp
+
 	sendsMuch bool // see noteSender
 	departure
 }

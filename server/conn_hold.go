@@ -23,8 +23,12 @@ func (s *Server) release(c *conn) {
 	if !c.has(flagPaused) || c.has(flagClosed) {
 		return
 	}
+	if c.hasWaitedLong() && !c.catchUp.waits {
+		c.beginCatchUp()
+	}
 	s.line.leave(c)
 	c.flags &^= flagPaused
+	c.catchUp.waits = false
 	s.noteWait(c)
 	if c.has(flagReadStopped) && !c.has(flagCloseAfterReply) {
 		s.readOn(c)

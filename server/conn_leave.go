@@ -94,7 +94,7 @@ func (c *conn) outlastsHangUp() bool {
 		return c.awaitsOwnCommand()
 	}
 	serverIsOnlyBusy := c.inLine.reason == admit.Pause && !s.state().AwaitsOthers() && !c.wasHeldByFormerPrimary()
-	if serverIsOnlyBusy && (c.sentAll || !c.hasWaitedLong()) {
+	if (serverIsOnlyBusy || c.catchUp.waits) && (c.sentAll || !c.hasWaitedLong()) {
 		return true
 	}
 	// Those that have left must not use up maxclients during a long wait, or nobody could connect to end it.

@@ -16,6 +16,9 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 	if s.stopped {
 		return false // the final snapshot is written, and no write may be acknowledged that is not in it
 	}
+	if c.out.Unsent() > outputCheck && c.awaitReplies() {
+		return false
+	}
 	spec, err := s.commands.Resolve(args, c.has(flagPrimary) || c.has(flagSource) && string(args[0]) == transfer.Command)
 	if err != nil {
 		s.rejectMalformed(c, spec, args[0], err)
@@ -81,8 +84,13 @@ func (s *Server) run(c *conn, inv *invocation, v admit.Verdict, spec *command.Sp
 	s.prepare(c, inv, args, c.db, size)
 	whole := s.executing.client == nil
 	c.out.Most = s.replyBound(c, spec)
+	wrote, seen := c.session.Wrote, c.session.Seen
+	s.executing.published = s.executing.published && !whole
 	s.execute(c, inv, v, spec)
 	c.out.Most = 0
+	if whole && c.session.Seen > seen && c.session.Wrote == wrote {
+		c.refuseUnconfirmable(inv, before, seen)
+	}
 	if inv.Waiting == forGrowth {
 		s.buffers.Cut(&c.out, before)
 		c.commands = commands // c keeps its place in line
@@ -105,6 +113,9 @@ func (s *Server) run(c *conn, inv *invocation, v admit.Verdict, spec *command.Sp
 		s.complete(c, inv, spec, took, before, whole)
 	}
 	if whole {
+		if v.Reply&admit.Revealed != 0 && spec.Flags&command.ReadOnly != 0 {
+			c.heldReads.add(len(c.out.Buf) - before)
+		}
 		s.afterReply(c, spec)
 		if s.saver.Running() {
 			s.saver.LimitBuffers()

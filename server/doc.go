@@ -26,6 +26,7 @@
 //	conn_hold.go   clients whose next request may not run yet
 //	conn_line.go   in which order they go on
 //	conn_leave.go   what becomes of their requests when they leave
+//	conn_catch_up.go   requests that wait for earlier replies. conn_reads.go: reads that cannot be answered
 //	conn_nagle.go   clients that wait for an acknowledgement in the middle of a request
 //	conn_buffers.go   what package wire, which has sockets, TLS and reply buffers, sees of the server
 //	conn_draft.go   large values, received into the keyspace
@@ -40,6 +41,7 @@
 //	blocking.go  commands that wait for keys
 //	scripting*.go   running a script, and what other clients may do meanwhile
 //	push.go      messages to clients that no request asked for
+//	push_forward.go   messages that wait before they go to other shards
 //	parts_keystats.go    the server as package keystats sees it
 //	parts_download.go    how the next two send files to a tool
 //	parts_lost_writes.go REPLCHECK LOSTWRITES

@@ -26,6 +26,8 @@ type effects struct {
 	effectsPiece                // the last of them
 	earlier      []effectsPiece // those before, if the group is large
 	tap          func([][]byte) // gets each effect while slots move; otherwise nil
+	receivers    []*conn        // have got pushes that may tell of these effects: see settlePushes
+	forwards     heldForwards   // and so may these messages for other shards
 }
 
 // effectsPiece is a part of a group.
@@ -155,7 +157,11 @@ func (e *effects) Effect(db int, args [][]byte) {
 
 // appendControl is appendToLog for commands that change no data.
 func (e *effects) appendControl(p []byte) {
-	if t, c := e.server.core.AppendControl(p), e.server.executing.client; t != 0 && c != nil {
+	switch t, c := e.server.core.AppendControl(p), e.server.executing.client; {
+	case t == 0 || c == nil:
+	case e.server.core.Quorum():
+		c.published = t // no failover can take a message back, so the reply need not wait for the replicas
+	default:
 		c.session.Wrote = t
 	}
 }

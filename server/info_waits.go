@@ -14,7 +14,7 @@ func (s *Server) noteWait(c *conn) {
 	cause := waits.None
 	switch {
 	case c.has(flagClosed):
-	case c.has(flagPaused):
+	case c.has(flagPaused) && !c.catchUp.waits:
 		cause = s.causeOfHold()
 	case c.session.AwaitsQuorum():
 		cause = waits.Replicas

@@ -132,6 +132,7 @@ func (s *Server) endTurn() {
 		s.aof.MarkStream(s.streamDB())
 	}
 	s.observers.Tracking.Broadcast()
+	s.effects.settlePushes(nil)
 	if s.clientSizes.limit > 0 {
 		s.evictClients()
 	}
@@ -148,6 +149,7 @@ func (s *Server) commitTurn(busy *commit.Session) {
 		if r.Announce {
 			s.publish()
 		}
+		s.effects.forwards.release(s)
 		for _, reply := range r.Replies {
 			s.deliver(clientOf(reply.Session), reply.Action)
 		}
@@ -156,6 +158,12 @@ func (s *Server) commitTurn(busy *commit.Session) {
 		}
 		if r.Resume {
 			s.resumeRequests()
+		}
+		if r.Announce {
+			for _, c := range s.conns {
+				c.withdrawHeldReads()
+			}
+			s.reactor.Again() // for the errors
 		}
 		if len(s.core.Submitted()) == 0 || len(r.Replies)+len(r.Watched) == 0 {
 			return
@@ -172,19 +180,24 @@ func (s *Server) deliver(c *conn, action commit.Action) {
 		s.stats.Waits.Set(&c.wait, waits.None, s.clock.Mono)
 	}
 	s.noteWait(c)
+	sent := c.netOutput
 	switch action {
 	case commit.Drop:
 		s.closeConn(c)
 		return
 	case commit.Release:
 		c.out.Release()
+		c.heldReads = heldReads{}
 		if c.writable(s); s.clientSizes.limit > 0 {
 			s.measure(c)
 		}
+		c.repliesLeft(c.netOutput > sent)
 		return
 	case commit.Advance:
 		c.out.Advance()
+		c.heldReads.advance()
 		_ = s.send(c) // a failure comes again when the rest is released
+		c.repliesLeft(c.netOutput > sent)
 	case commit.Stall:
 		s.holdBack(c)
 	case commit.Hold:

@@ -2,6 +2,7 @@ package server
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/data/command"
@@ -34,8 +35,29 @@ func (s *Server) aimPassing(change commit.RoleChange) {
 	to := link.Target{Host: change.Target.Host, Port: change.Target.Port, Encrypted: change.Target.Encrypted}
 	if change.Planned {
 		s.proxy.Begin(to, s.managed.lateClients.delay())
+		dismissPopsOfSubscribers(s.conns)
 	} else if change.Was == instance.RoleReplica {
 		s.proxy.Retarget(to)
+	}
+}
+
+// dismissPopsOfSubscribers closes the connections that pop elements for a host whose subscriptions are about to be closed. A worker
+// of Celery then gives up all its connections without reading from them, so a job that the successor popped for it would be lost.
+func dismissPopsOfSubscribers(conns map[int64]*conn) {
+	hostOf := func(c *conn) string { return c.peer[:max(0, strings.LastIndexByte(c.peer, ':'))] }
+	subscribes := map[string]bool{}
+	for _, c := range conns {
+		if c.Listens() && cameForPrimary(c) {
+			subscribes[hostOf(c)] = true
+		}
+	}
+	const blockingWrite = command.Blocking | command.Write
+	for _, c := range conns {
+		pops := c.lastCmd != nil && c.lastCmd.Flags&blockingWrite == blockingWrite
+		if pops && subscribes[hostOf(c)] && cameForPrimary(c) && c.waiting() == 0 {
+			c.flags |= flagCloseNow
+			c.server.wantWrite(c)
+		}
 	}
 }
 
@@ -51,6 +73,8 @@ func (s *Server) passClientsOn() {
 	for _, c := range s.conns {
 		switch {
 		case !cameForPrimary(c), !c.has(flagAuthenticated): // who has yet to log in does so here, like those that still come
+		case c.session.Held():
+			s.closeAfterReply(c) // its write has run, and the reply may yet leave
 		case !s.passable(c), c.blocked != nil:
 			c.flags |= flagCloseNow
 			s.wantWrite(c)

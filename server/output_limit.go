@@ -29,7 +29,7 @@ func (s *Server) checkOutputLimit(c *conn) {
 	}
 	limit := s.config.OutputLimits[outputClass(c)]
 	over := limit.Hard > 0 && waiting >= limit.Hard || c.parser.Unauthenticated && waiting >= outputBeforeLogin
-	if limit.Soft > 0 && waiting >= limit.Soft {
+	if limit.Soft > 0 && waiting >= limit.Soft && !c.session.Held() { // the time of a wait is not the client's fault
 		if c.softSince == 0 {
 			c.softSince = s.clock.Mono
 		}

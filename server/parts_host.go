@@ -93,7 +93,7 @@ func (h partsHost) Propagate(call *command.Call) (deliver bool) {
 	}
 	if n := h.s.shard; n != nil {
 		n.Relay(call.Args)
-		if call.Spec.Name == "publish" && !session(call).has(flagPrimary|flagShard) && !n.Forward(call.Args[1], call.Args[2]) {
+		if call.Spec.Name == "publish" && !session(call).has(flagPrimary|flagShard) && !h.s.effects.forwards.forward(h.s, call) {
 			return false
 		}
 	}

@@ -47,6 +47,7 @@ func (c *conn) PushShared(begun []byte, last store.Draft) {
 	case !c.has(noPushes):
 		hadRoom, hadList := cap(c.out.Buf), c.out.LoanList()
 		c.out.Buf = appendPush(c.out.Buf, begun, c)
+		c.noteReceiver()
 		s.buffers.ShareMessage(&c.out, last)
 		s.clientSizes.outgrew(hadList, c.out.LoanList())
 		s.pushed(c)
@@ -60,8 +61,38 @@ func (s *Server) pushNow(c *conn, message []byte) {
 	}
 	buf, hadRoom := c.pushBuffer(), cap(c.out.Buf)
 	*buf = appendPush(*buf, message, c)
+	c.noteReceiver()
 	s.pushed(c)
 	s.delivered(c, hadRoom)
+}
+
+// noteReceiver keeps c's output back until settlePushes, in quorum mode. The write that a push tells of is not in the stream yet.
+func (c *conn) noteReceiver() {
+	s := c.server
+	if s.observers.Revealed.Recording() && !c.session.Unsettled {
+		c.session.Unsettled = true
+		s.effects.receivers = append(s.effects.receivers, c)
+	}
+}
+
+// settlePushes makes the new pushes wait for the writes that they may tell of. These are what the sender of the last command has
+// written or read. Without a sender, as for expiry, eviction and broadcast invalidations, they are all writes.
+func (e *effects) settlePushes(sender *conn) {
+	hasNewPushes := len(e.receivers) > 0 || e.forwards.settled < len(e.forwards.messages)
+	if !hasNewPushes || e.depth > 0 {
+		return
+	}
+	e.server.settleChanges()
+	told := e.server.observers.Revealed.Newest()
+	if sender != nil {
+		told = max(sender.session.Wrote, sender.session.Seen)
+	}
+	for _, c := range e.receivers {
+		c.session.Seen, c.session.Unsettled = max(c.session.Seen, told), false
+	}
+	e.forwards.settle(told)
+	clear(e.receivers)
+	e.receivers = e.receivers[:0]
 }
 
 func (c *conn) replyIsLate() bool { return c.blocked != nil && c.blocked.late }

@@ -89,7 +89,7 @@ func (s *Server) wait(call *command.Call, need commit.Need, timeout []byte) {
 	if call.Scripted && s.executing.client != nil {
 		writer = s.executing.client // the client that called the script
 	}
-	w := &waiter{writer.session.Wrote, need}
+	w := &waiter{max(writer.session.Wrote, writer.published), need}
 	if s.core.Check(w.ticket, need) != commit.Wait || c.has(flagMulti) || call.Scripted {
 		s.replyHolders(c, w)
 		return

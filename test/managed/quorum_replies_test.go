@@ -72,23 +72,13 @@ func TestALaterReadDoesNotEndTheWaitOfAnEarlierOne(t *testing.T) {
 	}
 }
 
-// TestScriptsShowNoRemovalThatReplicasLack: they showed that a key was gone which the server had removed just
-// before them, or for them.
-func TestScriptsShowNoRemovalThatReplicasLack(t *testing.T) {
+// TestScriptsShowNoEvictionThatReplicasLack: they showed that a key was gone which the server had evicted just before them.
+func TestScriptsShowNoEvictionThatReplicasLack(t *testing.T) {
 	t.Parallel()
-	const read = ` "return redis.call('GET', 'key')" 0`
-	t.Run("expired", func(t *testing.T) {
-		primary, replica := pair(t, longLease)
-		leaveExpired(t, primary.Client(t), "SET key value PX 1")
-		replica.freeze()
-		primary.unanswered(primary.Client(t), "EVAL_RO"+read)
-	})
-	t.Run("evicted", func(t *testing.T) {
-		primary, replica := pair(t, longLease)
-		doAll(t, primary.Client(t), "SET key value; CONFIG SET maxmemory 1")
-		replica.freeze()
-		primary.unanswered(primary.Client(t), "CONFIG SET maxmemory-policy allkeys-random\r\nEVAL"+read)
-	})
+	primary, replica := pair(t, longLease)
+	doAll(t, primary.Client(t), "SET key value; CONFIG SET maxmemory 1")
+	replica.freeze()
+	primary.unanswered(primary.Client(t), "CONFIG SET maxmemory-policy allkeys-random\r\n"+`EVAL "return redis.call('GET', 'key')" 0`)
 }
 
 // TestNoReadShowsWhatThePrimarysLogLacks: an election trusts the intact log of a killed primary, without the

@@ -266,38 +266,6 @@ func TestNobodyIsToldOfAWriteWhoseFateIsUnknown(t *testing.T) {
 	}
 }
 
-// TestSilentReplicasDoNotHoldClientsForEver: after four leases the outcome is unknown, and new
-// writes are refused before they run, until the replicas are back.
-func TestSilentReplicasDoNotHoldClientsForEver(t *testing.T) {
-	primary, replica := pair(t, shortLease)
-	stop := primary.keepGranting(1, shortLease)
-	defer func() { stop() }()
-	primary.verdict(instance.WritesAllowed)
-	replica.freeze()
-	writer := primary.Client(t)
-	writer.Send("SET", "key", "value")
-	if rest := writer.AwaitClose(); rest != "" {
-		t.Errorf("the client was told %q", rest)
-	}
-	if reply := primary.Client(t).Do("SET", "key", "other"); !refused(reply, "NOREPLICAS") {
-		t.Errorf("the next write: %v", reply)
-	}
-	if st := primary.status(); st.Sync == nil || !st.Sync.Stuck {
-		t.Errorf("the status says %+v", st.Sync)
-	}
-	// The refusal is told beside a lease, which a busy machine may renew a moment late.
-	primary.until("it says why it refuses writes", func(st *instance.Status) bool {
-		return st.Refusal != nil && st.Refusal.Reason == instance.RefusesReplicas
-	})
-	replica.Signal(t, syscall.SIGCONT)
-	servertest.Until(t, "writes go on", func() error {
-		if reply := primary.Client(t).Do("SET", "key", "again"); reply != "OK" {
-			return fmt.Errorf("%v", reply)
-		}
-		return nil
-	})
-}
-
 // TestALongCommandIsNoSilenceOfReplicas: a primary that had not listened for four leases blamed its replicas. It
 // disconnected the clients that waited for them, and refused writes.
 func TestALongCommandIsNoSilenceOfReplicas(t *testing.T) {
@@ -336,9 +304,8 @@ func TestLongCommandsDoNotHideSilentReplicas(t *testing.T) {
 	if st := primary.newStatus(); st.Sync == nil || !st.Sync.Stuck {
 		t.Errorf("the status says %+v", st.Sync)
 	}
-	if rest := writer.AwaitClose(); rest != "" {
-		t.Errorf("the client was told %q", rest)
-	}
+	replica.Signal(t, syscall.SIGCONT)
+	expect(t, writer, "OK")
 }
 
 // TestAPrimaryThatMayBeReplacedAnswersNoReads: in quorum mode a client never reads old data

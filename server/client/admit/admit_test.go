@@ -14,6 +14,8 @@ var (
 	ownGet  = Command{Class: Reads | OwnSlot, Flags: command.ReadOnly}
 	ping    = Command{Class: Ping | ForSubscribers}
 	eval    = Command{Class: ForPrimary, Flags: command.MayReplicate | command.NoScript | command.Stale}
+	multi   = Command{Class: Immediate | BeginsMulti | ForPrimary}
+	brpop   = Command{Class: Writes, Flags: command.Write | command.Blocking}
 	publish = Command{Class: Publishes | ForPrimary, Flags: command.PubSub | command.MayReplicate}
 )
 
@@ -56,6 +58,13 @@ func TestVerdicts(t *testing.T) {
 		{"a write pause lets reads through", get, WritesPaused, Run, 0, 0},
 		{"but no script that may write: the successor of a switchover would lack that", eval, Managed | WritesPaused, Wait, Pause, 0},
 		{"and no message, which is in the stream too", publish, Managed | WritesPaused, Wait, Pause, 0},
+		{"no transaction begins in a switchover", multi, Managed | HandingOver | WritesPaused, Wait, Pause, 0},
+		{"but in another pause", multi, Managed | WritesPaused, Run, 0, 0},
+		{"a write waits behind one that has waited long", set, Managed | Quorum | QuorumLags, Wait, Pause, 0},
+		{"a message does not", publish, Managed | Quorum | QuorumLags, Run, 0, Lease},
+		{"silent replicas have a write refused", set, Managed | Quorum | QuorumLost, Refuse, NoQuorum, 0},
+		{"but not a blocking one", brpop, Managed | Quorum | QuorumLost, Wait, NoQuorum, 0},
+		{"nor a message, which stays out of the stream", publish, Managed | Quorum | QuorumLost, Run, 0, 0},
 		{"a write waits for growth", set, Managed | AwaitsGrowth, Wait, Growth, 0},
 		{"also before a transaction queues it", set.by(InMulti), Managed | AwaitsGrowth, Wait, Growth, 0},
 		{"and after it was blocked", set.at(Unblocked), Managed | AwaitsGrowth, Wait, Growth, 0},

@@ -46,8 +46,9 @@ const (
 	Immediate                        // the command is not queued between MULTI and EXEC
 	ForSubscribers                   // a RESP2 subscriber may send the command
 	Unpausable                       // CLIENT, which runs during a pause, so that the pause can be ended
+	BeginsMulti                      // MULTI, which waits during a switchover, because a client within a transaction cannot be proxied
 	// ForPrimary marks commands that go to the successor after a switchover, although a replica would not refuse them.
-	// A script may turn out to write, and SCRIPT LOAD and SCRIPT EXISTS prepare such a script. WAIT asks about an
+	// A script or a transaction may turn out to write, and SCRIPT LOAD and SCRIPT EXISTS prepare such a script. WAIT asks about an
 	// earlier write. A published message must reach the subscribers, which have moved to the new primary.
 	ForPrimary
 
@@ -91,7 +92,9 @@ func Classify(spec *command.Spec) Class {
 		c |= Ping | ForSubscribers
 	case "debug":
 		c |= Debug
-	case "multi", "exec", "discard", "watch":
+	case "multi":
+		c |= Immediate | BeginsMulti | ForPrimary
+	case "exec", "discard", "watch":
 		c |= Immediate
 	case "quit", "reset":
 		c |= Immediate | ForSubscribers

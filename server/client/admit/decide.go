@@ -35,7 +35,7 @@ const (
 )
 
 // mayDelay are the states in which a command may have to wait although there is no reason to refuse it.
-const mayDelay = WritesPaused | Congested | Throttled | AwaitsDisk | LeasePending | AwaitsGrowth
+const mayDelay = WritesPaused | Congested | Throttled | QuorumLags | AwaitsDisk | LeasePending | AwaitsGrowth
 
 // Decide returns what a server in the state s is to do with the command c.
 func Decide(c Command, s State) Verdict {
@@ -105,6 +105,8 @@ func refuseOrDefer(c Command, s State, reasons Reason) Verdict {
 		return refuse(ScriptBusy) // a busy server has read no acknowledgements, so the script is the real reason
 	case lacksLease && s.Any(LeasePending), why == SlotHeld:
 		return wait(why)
+	case why == NoQuorum && c.Flags&command.Blocking != 0 && c.Session&InMulti == 0:
+		return wait(why) // a worker that asks for its next job is prepared to wait, whereas an error ends a worker of Celery
 	case why == ScriptBusy && c.Session&FromShard != 0 && c.Class&Publishes != 0:
 		return wait(why) // the publisher already has its reply from the forwarding node, and cannot try again
 	case needsPrimary && c.canGoToSuccessor(s):
@@ -181,6 +183,10 @@ func paused(c Command, s State) bool {
 		// A MIGRATE that is told to wait at this point does not delete its keys. Keeping the keys is too drastic for a moment of
 		// backpressure, so only a real pause counts.
 		return s.Any(WritesPaused)
+	case c.Class&BeginsMulti != 0:
+		return s.Any(HandingOver)
+	case c.Class&Publishes != 0:
+		s &^= QuorumLags // the reply to a message waits for no replica
 	}
 	return s.HoldsWrites() && c.mayWrite()
 }

@@ -41,7 +41,7 @@ const (
 	MonitorMode                          // a client in MONITOR may not access keys
 	ScriptMayNotWrite                    // a read-only script declares or tries a write
 
-	// The following reasons only make a command wait. NoLease and MayBeStale can make a command wait, too.
+	// The following reasons only make a command wait. NoLease, MayBeStale and NoQuorum can make a command wait, too.
 
 	Pause          // a pause or backpressure
 	PrimaryUnknown // the next primary is not known or not ready yet

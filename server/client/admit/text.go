@@ -12,6 +12,9 @@ const (
 	ErrLoading    command.ReplyError = "LOADING Redis is loading the dataset in memory"
 	ErrMaxClients command.ReplyError = "ERR max number of clients reached"
 	ErrNoUsers    command.ReplyError = "LOADING The operator has not told this instance yet who may log in"
+
+	ErrUnconfirmed command.ReplyError = "NOREPLICAS Too few replicas have the data that this command reads, so a failover could still " +
+		"undo it. Try again when the replicas are back."
 )
 
 // texts are the errors for the reasons. Where Redis has the same reason, the text is that of Redis. Errors about a
@@ -28,12 +31,13 @@ var texts = map[Reason]command.ReplyError{
 	NotPrimary:    command.ErrReadOnly,
 	NoLease:       "READONLY This primary has heard neither from a majority of its cluster nor from the operator, so another one may have taken over. Connect again to reach the primary.",
 	ReadOnly:      command.ErrReadOnly,
-	NoQuorum:      "NOREPLICAS Too few replicas acknowledge writes, so this write was not executed. It can be tried again.",
-	NoReplicas:    "NOREPLICAS Not enough good replicas to write.",
-	LinkDown:      "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.",
-	StillLoading:  ErrLoading,
-	NoRoleToRead:  "MASTERDOWN This instance has not been given a role since it started, so its data may be old.",
-	MayBeStale:    "MASTERDOWN Another instance may be the primary by now, and have newer data. Connect again to reach the primary.",
+	NoQuorum: "NOREPLICAS Too few replicas acknowledge writes, so this attempt was not executed. " +
+		"An earlier attempt that got no reply may have been.",
+	NoReplicas:   "NOREPLICAS Not enough good replicas to write.",
+	LinkDown:     "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.",
+	StillLoading: ErrLoading,
+	NoRoleToRead: "MASTERDOWN This instance has not been given a role since it started, so its data may be old.",
+	MayBeStale:   "MASTERDOWN Another instance may be the primary by now, and have newer data. Connect again to reach the primary.",
 	// A client in MONITOR counts as a replica, as in Redis: the client could not tell replies from the commands that it
 	// is shown.
 	MonitorMode: "ERR Replica can't interact with the keyspace",

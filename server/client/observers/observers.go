@@ -81,7 +81,9 @@ func (o *Observers) changed(db int, key []byte) {
 		o.Also(db, key)
 	}
 	o.Blocked.Changed(db, key)
-	o.Revealed.Changed(key)
+	if !o.env.Expiring { // every instance takes an expired key for missing, whether or not it has got the deletion
+		o.Revealed.Changed(db, key)
+	}
 	if o.Tracking.Clients() > 0 {
 		o.Tracking.Changed(db, key)
 	}

@@ -40,7 +40,7 @@ func TestEveryPartLearnsOfEveryChange(t *testing.T) {
 				t.Error("commands report changes that nobody wants to know of")
 			}
 			h.Do(c, "set k v")
-			o.Revealed = revealed.Since(h.Env.Keyspace, 1)
+			o.Revealed = revealed.Since(1)
 			o.Watches.Add(&c.watches, 0, []byte("k"))
 			o.Blocked.Join(&c.wait, c, 0, &command.Wait{Keys: [][]byte{[]byte("k")}, Gone: true})
 			h.Do(c, "client tracking on bcast prefix k")

@@ -69,6 +69,8 @@ type Env struct {
 	// Touched is called for every key that is modified, removed or replaced, for WATCH.
 	// nil: no client watches.
 	Touched func(db int, key []byte)
+	// Expiring is true while Touched is told of a change that expiry has made.
+	Expiring bool
 	// Dropped is called before Touched when expiry or eviction has changed the key, and not
 	// the command that happens to run. nil: no client needs it.
 	Dropped func(db int, key []byte)
@@ -211,6 +213,13 @@ func (env *Env) TouchDropped(db int, key []byte) {
 	if env.Touched != nil {
 		env.Touched(db, key)
 	}
+}
+
+// touchExpired is TouchDropped for expiry.
+func (env *Env) touchExpired(db int, key []byte) {
+	env.Expiring = true
+	env.TouchDropped(db, key)
+	env.Expiring = false
 }
 
 func (c *Call) notify(class EventClass, event string, key []byte) {

@@ -58,7 +58,7 @@ func (env *Env) ExpireFields(db *store.DB, key []byte, now int64, limit int) (ef
 	}
 	env.Stats.ExpiredFields += int64(len(effect) - 2)
 	env.notifyFieldsIn(db.Index(), "hexpired", key, effect[2:], 1)
-	env.TouchDropped(db.Index(), key)
+	env.touchExpired(db.Index(), key)
 	return effect
 }
 
@@ -78,7 +78,9 @@ func (env *Env) expireWholeHash(db *store.DB, key []byte, h store.HashView, now 
 
 // fieldsExpired informs watchers and listeners that expired fields were removed.
 func (c *Call) fieldsExpired(key []byte, fields [][]byte) {
+	c.Expiring = !c.Spec.Has(Write) // a write may rely on this call to report its own change
 	c.Touch(key)
+	c.Expiring = false
 	if c.Expiry == ExpireHide && !c.Importing {
 		return // this is a writable replica, and its primary will send the removal
 	}

@@ -124,7 +124,7 @@ func (env *Env) Expire(db *store.DB, key []byte, now int64) {
 			env.Notify(EventExpired, "expired", db.Index(), key)
 		}
 	}
-	env.TouchDropped(db.Index(), key)
+	env.touchExpired(db.Index(), key)
 }
 
 // announceOverwrite looks up a key that is about to get a new value of a type. It does so

@@ -30,11 +30,20 @@ func (o *Output) Sent() int { return o.sent }
 // Unsent is how many are not.
 func (o *Output) Unsent() int { return len(o.Buf) - o.sent }
 
+// Held is how many of the unsent bytes are not released.
+func (o *Output) Held() int { return len(o.Buf) - o.released }
+
 // Release lets all replies so far leave.
 func (o *Output) Release() { o.released, o.mark = len(o.Buf), 0 }
 
 // Advance lets those leave that were there at the last Advance.
 func (o *Output) Advance() { o.released, o.mark = max(o.released, o.mark), len(o.Buf) }
+
+// Withdraw removes the replies that are not released.
+func (p *Pool) Withdraw(o *Output) {
+	p.Cut(o, o.released)
+	o.mark = 0
+}
 
 // Size is how many bytes of memory the buffer takes.
 func (o *Output) Size() int {

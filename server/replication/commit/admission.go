@@ -13,12 +13,17 @@ type backpressure struct {
 	iterationFull bool
 	// replicasBehind says that, in quorum mode or under a loss bound, too much of the stream is unacknowledged.
 	replicasBehind bool
+	// writeWaitsLong says that a reply has waited too long for the quorum: see Core.writeWaitsLong.
+	writeWaitsLong bool
 	// successorBehind says that the target of a handover has to catch up first: see catch_up.go.
 	successorBehind bool
 }
 
 // awaitsReplicas reports whether writers wait for an acknowledgement.
-func (b backpressure) awaitsReplicas() bool { return b.replicasBehind || b.successorBehind }
+func (b backpressure) awaitsReplicas() bool { return b.awaitsQuorum() || b.successorBehind }
+
+// awaitsQuorum reports whether writers wait for an acknowledgement of the quorum.
+func (b backpressure) awaitsQuorum() bool { return b.replicasBehind || b.writeWaitsLong }
 
 // minDiskQueueBytes is the lower limit of MayAwaitDisk. With a smaller limit, a burst of large values would look like a
 // failing disk.
@@ -75,6 +80,14 @@ func (c *Core) Crowded() bool { return c.log.queueFull }
 // off.
 func (c *Core) Surging() bool { return c.backpressure.iterationFull || c.backpressure.awaitsReplicas() }
 
+// StreamIsFull reports whether backpressure applies to all that adds to the stream. Otherwise Surging spares published messages.
+func (c *Core) StreamIsFull() bool {
+	return c.backpressure.iterationFull || c.backpressure.replicasBehind || c.backpressure.successorBehind
+}
+
+// QuorumLags reports whether writes wait before they run, because an earlier write has waited too long for the quorum.
+func (c *Core) QuorumLags() bool { return c.backpressure.writeWaitsLong }
+
 // TurnIsFull reports whether this event-loop iteration has added so much to the stream that further writes have to wait
 // for the next iteration.
 func (c *Core) TurnIsFull() bool { return c.backpressure.iterationFull }
@@ -108,11 +121,23 @@ func (c *Core) quorumLagsBy(limit Ticket) bool {
 // blockWritesIf turns backpressure on if the replicas are too far behind. Only Relieve turns it off.
 func (c *Core) blockWritesIf(tooFarBehind bool) {
 	if tooFarBehind && !c.backpressure.replicasBehind {
-		c.backpressure.replicasBehind = true
-		// Start the quorum timeout even if no reply waits, so that blocked writers get an error in the end.
-		c.beginQuorumWait()
-		c.timeHold()
+		c.blockWrites(&c.backpressure.replicasBehind)
 	}
+}
+
+// judgeWait turns backpressure on if a write has waited too long for the quorum.
+func (c *Core) judgeWait() {
+	if !c.backpressure.writeWaitsLong && c.writeWaitsLong() {
+		c.blockWrites(&c.backpressure.writeWaitsLong)
+	}
+}
+
+// blockWrites sets a cause of backpressure. It starts the quorum timeout even if no reply waits, so that blocked writers get an
+// error in the end.
+func (c *Core) blockWrites(cause *bool) {
+	c.beginQuorumWait()
+	*cause = true
+	c.timeHold()
 }
 
 // Relieve turns backpressure off if its causes have passed. Unacknowledged bytes must fall to half of the limit at
@@ -131,6 +156,7 @@ func (c *Core) Relieve() {
 	c.backpressure = backpressure{
 		iterationFull:   c.node.Unfed() > half,
 		replicasBehind:  c.backpressure.replicasBehind && tooFarBehind,
+		writeWaitsLong:  c.backpressure.writeWaitsLong && c.writeWaitsLong(),
 		successorBehind: c.backpressure.successorBehind && c.successorBlocksWrites(),
 	}
 	c.timeHold()

@@ -14,7 +14,8 @@ import (
 // Therefore replies wait until the lease is confirmed or the role is lost. New writes are refused, unless there is
 // reason to expect a confirmation: see expectsConfirmation. No client waits longer than one more lease duration,
 // because by then the client is more likely to find another primary. Only the successor in a planned move repeats that
-// wait: see awaitsFollowers.
+// wait: see awaitsFollowers. And the reply to a write that waits for replicas waits on, since the same stall of the replicas
+// explains the lease's end: see outwaitsLease.
 
 // lease is the state that decides whether replies which need the primary's lease may leave.
 type lease struct {
@@ -66,9 +67,27 @@ func (c *Core) leaseVerdict(s *Session) Verdict {
 	case 0, c.lease.handedOver:
 		return Safe
 	case c.lease.generation:
+		if c.lease.verdict == Unknown && c.outwaitsLease(s) {
+			return Wait
+		}
 		return c.lease.verdict
 	}
 	return Unknown
+}
+
+// outwaitsLease reports whether the session's replies go on waiting after the wait for a confirmation has timed out.
+func (c *Core) outwaitsLease(s *Session) bool {
+	return c.quorum.on && s.Wrote > s.sent && c.machine.ActingPrimary() && !c.isForsaken()
+}
+
+// forsakenAfter is after how many lease durations without a lease a primary takes its role for lost: 30 s by default. A primary
+// that is cut off from everybody but its clients learns of no successor, and would keep clients without a timeout for ever.
+const forsakenAfter = 25
+
+// isForsaken reports whether neither a majority nor the operator has confirmed the lease for forsakenAfter lease durations.
+func (c *Core) isForsaken() bool {
+	now := c.host.Now()
+	return !c.machine.MayReply(now) && now-c.lease.validAt >= forsakenAfter*c.node.Lease()
 }
 
 // judgeLease updates the verdict on the lease of the present generation: Safe while the lease is valid, Wait while an

@@ -90,6 +90,7 @@ func TestOnlyAnOrderOfTheNewestEpochEndsTheOldRoleAtOnce(t *testing.T) {
 	}
 }
 
+// Until then new writes wait, but the first progress ends their refusal.
 func TestWritesResumeWhenTheLastOneIsAcknowledged(t *testing.T) {
 	r := newRig(t, true)
 	actions["quorum"](r)
@@ -102,8 +103,9 @@ func TestWritesResumeWhenTheLastOneIsAcknowledged(t *testing.T) {
 		r.replica.Acknowledge(bytes.Fields(fmt.Append(nil, offset)))
 		r.Core.Acknowledged()
 		observations["reply"](r)
-		if refuses := r.Core.Refuses(); refuses != (offset < written) {
-			t.Errorf("with %d of %d bytes acknowledged, writes are refused: %t", offset, written, refuses)
+		r.Core.Relieve()
+		if refuses, wait := r.Core.Refuses(), r.Core.Surging(); refuses || wait != (offset < written) {
+			t.Errorf("with %d of %d bytes acknowledged, writes are refused: %t, and wait: %t", offset, written, refuses, wait)
 		}
 	}
 }

@@ -22,19 +22,21 @@ type quorum struct {
 	pacer      pacer         // slows writers down under a loss bound
 	pacerTimer link.Timer    // wakes the event loop when pacerPatience has passed
 
-	// timeoutFrom is when the quorum timeout (see quorumPatience) last started: when held grew, when the first reply began
-	// to wait, or after a long command.
+	// timeoutFrom is when the quorum timeout (see quorumPatience) last started: when held or arrived grew, when the first
+	// client began to wait, or after a long command.
 	timeoutFrom time.Duration
 	// timeoutRestarted says that a long command has already restarted the timeout of the present wait.
 	timeoutRestarted bool
-	// stuckAt is the ticket that held must reach before writes are accepted again; 0 while writes are accepted.
-	stuckAt Ticket
+	// arrived is up to where enough replicas have received the writes. It grows while a large value is on its way, and held does not.
+	arrived Ticket
+	// stuck says that the quorum timeout has passed, and that the replicas have made no progress since.
+	stuck bool
 	// announce is the value of Announce in the next Ready.
 	announce bool
 }
 
-// quorumPatience is how many lease durations replies wait for silent replicas. By then a cut-off primary
-// has been replaced, and waiting clients must learn that something is wrong.
+// quorumPatience is how many lease durations new requests wait for silent replicas. By then a cut-off primary
+// has been replaced, and clients must learn that something is wrong.
 const quorumPatience = 4
 
 // Quorum reports whether the server is in quorum mode. The result is false under a loss bound.
@@ -42,7 +44,7 @@ func (c *Core) Quorum() bool { return c.quorum.on && !c.bounded() }
 
 // Stuck reports whether writes are refused because too few replicas acknowledged earlier writes within the quorum
 // timeout.
-func (c *Core) Stuck() bool { return c.quorum.stuckAt != 0 }
+func (c *Core) Stuck() bool { return c.quorum.stuck }
 
 // AwaitingReplicas returns the number of clients whose replies wait for the quorum.
 func (c *Core) AwaitingReplicas() int { return c.sessions.waiting[forQuorum] }
@@ -78,6 +80,7 @@ func (c *Core) setSync(t link.SyncTerms, before time.Duration) {
 		return
 	}
 	stopTimer(&c.quorum.pacerTimer)
+	c.sessions.resume = c.sessions.resume || c.Stuck() // blocking commands have waited
 	c.quorum = quorum{on: on, maxLoss: t.MaxLoss, began: c.LastChange(), timeoutFrom: c.host.Now()}
 	if c.bounded() {
 		c.quorum.enforced = max(t.MaxLoss, before)
@@ -98,9 +101,9 @@ func (c *Core) gracePeriod() time.Duration {
 	return c.quorum.enforced
 }
 
-// beginQuorumWait starts the quorum timeout, unless a reply already waits for the quorum and so has started it.
+// beginQuorumWait starts the quorum timeout, unless a client already waits for the quorum and so has started it.
 func (c *Core) beginQuorumWait() {
-	if c.AwaitingReplicas() == 0 {
+	if c.AwaitingReplicas() == 0 && !c.backpressure.writeWaitsLong {
 		c.quorum.timeoutFrom, c.quorum.timeoutRestarted = c.host.Now(), false
 	}
 }
@@ -121,34 +124,55 @@ func (c *Core) countAcks() {
 		// keep clients waiting for ever.
 		q.timeoutFrom, q.timeoutRestarted = now, true
 	}
+	// Heartbeats do not count as arrivals: a replica whose disk hangs goes on receiving them.
+	if arrived := min(c.tickets.of(c.node.Arrived()), c.lastWrite()); arrived > max(q.arrived, q.held) {
+		q.arrived = arrived
+		c.quorumAdvanced(now)
+	}
 	held := c.tickets.of(c.node.Held())
 	if held <= q.held {
 		return
 	}
 	acked := int64(held - q.held)
-	q.held, q.timeoutFrom, q.timeoutRestarted = held, now, false
-	c.sessions.needRecheck = true
+	q.held, c.sessions.needRecheck = held, true
 	if c.bounded() {
 		c.pace(acked, now)
 	}
-	if c.Stuck() && held >= q.stuckAt {
+	c.quorumAdvanced(now)
+}
+
+// quorumAdvanced restarts the quorum timeout, and ends a refusal of writes. The refusal must not outlast the first reply that
+// leaves: a worker that gets its job would fail to record that.
+func (c *Core) quorumAdvanced(now time.Duration) {
+	c.quorum.timeoutFrom, c.quorum.timeoutRestarted = now, false
+	if c.Stuck() {
 		c.acceptWritesAgain()
 	}
 }
 
 // acceptWritesAgain ends the refusal of writes that watchQuorum has begun.
 func (c *Core) acceptWritesAgain() {
-	c.quorum.stuckAt = 0
+	c.quorum.stuck, c.sessions.resume = false, true
 	c.logger.Noticef("Enough replicas acknowledge writes again")
 	c.host.Changed()
 }
 
-// watchQuorum enforces the quorum timeout. When the replicas have acknowledged nothing new for quorumPatience lease
-// durations, the clients whose replies wait for the quorum are disconnected, and new writes are refused.
+// writeWaitsLong reports whether, in quorum mode, a write has lacked the quorum for a lease duration. Its client may be about to
+// time out and send the write again. So new writes wait before they run, where they end with their connection.
+func (c *Core) writeWaitsLong() bool {
+	if !c.Quorum() || !c.machine.ActingPrimary() || c.Refuses() || c.quorumAllows(c.lastWrite()) {
+		return false
+	}
+	return c.lag.times.ageBeyond(c.quorum.held, c.host.Now()) >= c.node.Lease()
+}
+
+// watchQuorum enforces the quorum timeout. When the replicas have made no progress for quorumPatience lease durations, new
+// writes are refused. The replies to writes that have run go on waiting, because a reply may carry the only copy of a popped
+// element, and a client that loses its connection repeats its write.
 func (c *Core) watchQuorum() {
 	c.countAcks()
 	q, patience := &c.quorum, quorumPatience*c.node.Lease()
-	clientsWait := c.AwaitingReplicas() != 0 || c.backpressure.replicasBehind
+	clientsWait := c.AwaitingReplicas() != 0 || c.backpressure.awaitsQuorum()
 	if !q.on || !clientsWait || c.host.Now()-q.timeoutFrom < patience {
 		return
 	}
@@ -156,9 +180,11 @@ func (c *Core) watchQuorum() {
 		return // the replicas are within the bound, so the writers wait for the pacer or for the disk
 	}
 	if !c.Stuck() {
-		q.stuckAt, q.announce = c.LastChange(), true
-		c.logger.Warningf("Fewer than %d replicas have acknowledged the last writes for %v: %d connections are closed, since nobody knows whether these writes will last, and new ones are refused",
-			c.node.Sync().Replicas, patience, c.AwaitingReplicas())
+		q.stuck, q.announce = true, true
+		c.logger.Warningf("Fewer than %d replicas have acknowledged the last writes for %v: new writes are refused, "+
+			"and %d connections wait for their replies", c.node.Sync().Replicas, patience, c.AwaitingReplicas())
 	}
-	c.dropRepliesUnless(c.quorumAllows)
+	if c.isForsaken() {
+		c.dropRepliesUnless(c.quorumAllows)
+	}
 }

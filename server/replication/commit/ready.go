@@ -38,8 +38,8 @@ type Turn struct {
 
 // Ready is what the host has to do, in the order of the fields, before it executes another command.
 type Ready struct {
-	// Announce asks the host to publish the instance's status first, because the clients that Replies drops will look for the
-	// reason in that status.
+	// Announce asks the host to publish the instance's status first, because requests are refused from now on, and their
+	// clients will look for the reason in that status.
 	Announce bool
 	// Replies has the decisions about the submitted sessions.
 	Replies []Reply
@@ -68,6 +68,7 @@ func (c *Core) Ready(t Turn, r *Ready) {
 		c.timeWrites()
 		c.countAcks()
 		c.judgeBound()
+		c.judgeWait()
 		c.judgeLease()
 	}
 	if all.needRecheck {
@@ -129,12 +130,12 @@ func (c *Core) stillWaits(s *Session) bool {
 }
 
 // decide judges the submitted sessions, adds the decisions to r.Replies, and parks the sessions whose replies have to
-// wait. The session busy, whose script is still running, stays submitted for a later Ready.
+// wait. The session busy, whose script is still running, stays submitted for a later Ready, as does an Unsettled session.
 func (c *Core) decide(busy *Session, r *Ready) {
 	all := &c.sessions
 	remaining := all.pending[:0]
 	for _, s := range all.pending {
-		if s == busy {
+		if s == busy || s.Unsettled {
 			remaining = append(remaining, s)
 			continue
 		}
@@ -162,6 +163,8 @@ func (c *Core) judge(s *Session) (Action, waitReason) {
 	switch {
 	case s.mustDrop, lease == Unknown, verdict == Unknown:
 		return Drop, notWaiting
+	case lease == Wait && why == forQuorum && !c.quorumAllows(s.mark):
+		return Hold, forQuorum // as in stillWaits
 	case lease == Wait:
 		c.awaitConfirmation(c.host.Elapsed())
 		return Stall, forLease

@@ -27,6 +27,7 @@ type rig struct {
 	disk      model.Disk
 	log       *model.Log
 	replica   *link.Feed
+	received  int64 // what the replica has said that it has received
 	client    commit.Session
 	ready     commit.Ready
 	refusal   *instance.Error // the answer to the last move
@@ -142,6 +143,10 @@ var actions = map[string]func(*rig){
 	"ack-lease": func(r *rig) {
 		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d lease %[1]d", r.replica.Status(0).SentOffset)))
 		r.Core.Acknowledged()
+	},
+	"receive": func(r *rig) {
+		r.received = min(r.received+5000, r.replica.Status(0).SentOffset)
+		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "0 lease %d", r.received)))
 	},
 	"ack": func(r *rig) {
 		r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d FACK %[1]d", r.replica.Status(0).SentOffset)))

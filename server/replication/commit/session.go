@@ -5,8 +5,10 @@ type Session struct {
 	// Client belongs to the host, which uses the field to find the connection of a Session in a Ready.
 	Client any
 	// Wrote is the ticket of the client's last write, and Seen is the ticket of the newest write that the client has
-	// read. The host sets both. Seen counts only in quorum mode.
+	// read, or that a push tells of. The host sets both. Seen counts only in quorum mode.
 	Wrote, Seen Ticket
+	// Unsettled says that a push tells of a write that has no ticket yet, as in a running script. No reply leaves meanwhile.
+	Unsettled bool
 
 	mark            Ticket // what the replies before the host's mark reveal (see Action); 0 if there is no mark
 	sent            Ticket // what the replies that have already left reveal
@@ -60,6 +62,12 @@ func (c *Core) Submit(s *Session) {
 
 // Submitted returns the sessions that wait for the next Ready. The caller must not change the slice.
 func (c *Core) Submitted() []*Session { return c.sessions.pending }
+
+// Withdraw is called when the host has replaced all of the session's waiting replies by errors that show no data.
+func (c *Core) Withdraw(s *Session) {
+	s.Seen, s.mark = 0, 0
+	c.Submit(s)
+}
 
 // Forget ends all waits of the session. The host calls Forget when the client's connection has closed.
 func (c *Core) Forget(s *Session) {

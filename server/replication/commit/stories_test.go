@@ -71,9 +71,21 @@ func TestStories(t *testing.T) {
 		"both wait for the primary's own file, too":  "cluster everysec quorum other read reply=advance 40ms reply=none ack reply=hold disk reply=release pod=1",
 		"nobody waits for a heartbeat":               "cluster quorum write reply=advance ack reply=release 300ms 300ms read reply=release",
 		"a fenced primary cannot know":               "cluster quorum write reply=advance epoch reply=drop",
-		"silent replicas have writes refused":        "cluster quorum write reply=advance 3s tick reply=none 1s tick reply=drop refuses=true ack reply=none refuses=false",
 		"leaving the mode lets replies go":           "cluster quorum write reply=advance async reply=release",
 		"the mode is in force when the file has all": "cluster everysec disk write reply=release quorum reply=none 40ms reply=none ack settled=false disk settled=true",
+
+		"silent replicas have writes refused, and replies wait on": "cluster quorum write reply=advance 3s tick reply=none refuses=false " +
+			"1s tick grant reply=none refuses=true ack reply=release refuses=false",
+		"after a lease new writes wait before they run": "cluster quorum write reply=advance 999ms grant reply=none surging=false " +
+			"1ms reply=none surging=true relieve surging=true ack relieve surging=false",
+		"until they are refused": "cluster quorum write reply=advance 1s reply=none 3s tick relieve surging=false refuses=true",
+		"a reply outwaits the lease": "cluster quorum write reply=advance 2s ping reply=hold 5s tick ping reply=hold ack reply=stall " +
+			"1s reply=none grant reply=release",
+		"but not for ever": "cluster quorum write reply=advance 24s tick reply=none 1s tick reply=drop",
+		"a replica that receives a large write is not silent": "cluster quorum bulk write reply=advance 3s receive tick " +
+			"3s receive tick 3s tick refuses=false 1s tick refuses=true receive tick refuses=false",
+		"one that only receives heartbeats is": "cluster quorum write reply=advance receive tick 3s reply=none " +
+			"receive tick 1s tick refuses=true",
 
 		"within a bound no reply waits for replicas": "cluster bound write reply=release 1999ms write reply=release surging=false",
 		"at the bound replies and new writes wait": "cluster bound write reply=release 2s write reply=advance surging=true " +

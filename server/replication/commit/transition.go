@@ -58,6 +58,7 @@ func (c *Core) become(t transition) {
 	c.judgeBound()
 	c.dropRepliesUnless(c.quorumAllows)
 	c.lease.generation++
+	c.sessions.resume = c.sessions.resume || c.Stuck() // blocking commands have waited
 	c.orders.followed = nil
 	c.endCatchUp()
 	c.node.SetLease(0) // bytes that were sent in an earlier role extend no lease

@@ -106,6 +106,9 @@ func (c *Core) Synced(t Ticket) bool {
 // cheaper than Check because it does not poll the disk, and so may stay false for a moment longer.
 func (c *Core) Settled(t Ticket) bool { return c.quorumAllows(t) && c.logAllows(t) }
 
+// Unconfirmable reports whether a reply that reveals the stream up to t would wait for replicas that count as silent.
+func (c *Core) Unconfirmable(t Ticket) bool { return c.Stuck() && c.Quorum() && !c.quorumAllows(t) }
+
 // ShortOf returns nil if this Relay, its AOF and all its online replicas have the origin's stream up to offset, under
 // the replication ID history. Otherwise the error says which of them is behind. The replicas and the AOF count because
 // this instance may die right after a cutover, when the origin is no longer asked for missing bytes.

@@ -63,6 +63,7 @@ type Feed struct {
 	legacy   bool // SYNC: no FULLRESYNC line
 	progress replication.Progress
 	diskNext int64         // the first byte of the stream that it does not have on disk; 0: it has not mentioned a disk
+	received int64         // the offset up to which a replica of the cluster has said that it has received the stream
 	since    time.Duration // when it asked for a snapshot
 
 	head     []byte    // lines of the handshake

@@ -212,6 +212,7 @@ func (f *Feed) Acknowledge(words [][]byte) {
 		switch word := string(words[i]); {
 		case !ok:
 		case strings.EqualFold(word, "lease"):
+			f.received = max(f.received, n)
 			f.leaseAcked(n)
 		case strings.EqualFold(word, "fack"):
 			f.diskNext = max(f.diskNext, n+1)

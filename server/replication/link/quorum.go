@@ -76,6 +76,19 @@ func (n *Node) Held() int64 {
 	return n.quorum.held
 }
 
+// Arrived is the offset up to which enough replicas have received the stream, whether or not they could apply it yet.
+func (n *Node) Arrived() int64 {
+	terms := &n.quorum.terms
+	var room [8]int64
+	received := room[:0]
+	for _, f := range n.feeds {
+		if f.hello != nil && f.hello.Epoch == terms.Epoch && slices.Contains(terms.Instances, f.hello.InstanceID) {
+			received = append(received, f.received)
+		}
+	}
+	return reachedBy(terms.Replicas, received)
+}
+
 // Settled reports whether the present terms also hold for everything that was written before
 // they were set.
 func (n *Node) Settled() bool {
@@ -109,17 +122,21 @@ func (n *Node) countsSyncs() bool {
 	return c.AppendOnly && c.AppendFsync == "always" && n.quorum.terms.MaxLoss == 0
 }
 
-// reckon calculates the offset that enough replicas have acknowledged. With 4 replicas at
-// 10, 20, 30 and 40, of which 2 have to hold a write, that is 30.
+// reckon calculates the offset that enough replicas have acknowledged.
 func (q *quorum) reckon() {
-	q.common = 0
-	if q.terms.Replicas > 0 && q.terms.Replicas <= len(q.acked) {
-		var room [8]int64
-		sorted := append(room[:0], q.acked...)
-		slices.Sort(sorted)
-		q.common = sorted[len(sorted)-q.terms.Replicas]
-	}
+	var room [8]int64
+	q.common = reachedBy(q.terms.Replicas, append(room[:0], q.acked...))
 	q.held = max(q.held, q.common)
+}
+
+// reachedBy returns the offset that so many replicas have reached, or 0, and sorts offsets. With 4 replicas at 10, 20, 30 and 40,
+// 2 have reached 30.
+func reachedBy(replicas int, offsets []int64) int64 {
+	if replicas == 0 || replicas > len(offsets) {
+		return 0
+	}
+	slices.Sort(offsets)
+	return offsets[len(offsets)-replicas]
 }
 
 // askForPromptAcks asks the replicas to acknowledge everything at once, or only now and
