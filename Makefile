@@ -233,6 +233,11 @@ test-contracts: ## The simulation's store of the status, and the statuses of its
 	$(WITH_APISERVER) $(GO_TEST) -run '^TestContractOfTheRealStatus$$' ./test/sim
 
 ##@ Parts of long runs
+ROUNDS ?= 1
+.PHONY: test-applications
+test-applications: peer-valkey91 ## Job queues, a lock and a cache under each fault, ROUNDS times, beside Valkey with Sentinel
+	go test -count=1 -timeout 0 -parallel 2 -v -run '^TestApplicationsOutliveFaults$$' ./test/clients -args -judge-rounds $(ROUNDS)
+
 .PHONY: test-quorum
 test-quorum: ## Whether acknowledged writes survive in quorum mode: many faults, also under the operator. Leaves dist/histories
 	go test -count=1 -run '^Test(QuorumWritesSurvive|AsyncLosesWrites)' ./test/managed -args -fault-rounds 20 -histories $(CURDIR)/dist/histories
@@ -267,7 +272,7 @@ agreement: peers ## Random commands at a primary whose replica is a real server,
 
 ##@ Stages of CI, some of which need root
 .PHONY: clients
-clients: peer-redis70 ## What applications do with clients in Go, JavaScript, Python and Rust, redis-cli and Sentinel
+clients: peer-redis70 peer-valkey91 ## What applications do with clients in Go, JavaScript, Python, Ruby and Rust, redis-cli and Sentinel
 	$(GO_TEST) -short ./test/clients/...
 
 ##@ Parts of long runs

@@ -1,4 +1,5 @@
-# A job queue, as for Sidekiq, Celery or BullMQ: a failover loses no job that was acknowledged.
+# A job queue, as for Sidekiq, Celery or BullMQ: a failover loses no job that waits in the queue.
+# Sidekiq and Celery can still lose a job that a worker is taking when the primary crashes: see "Job queues" in docs/applications.md.
 # The price is a round trip to a replica for each write.
 apiVersion: lockstep.dev/v1alpha1
 kind: LockstepCluster

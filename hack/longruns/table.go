@@ -25,7 +25,10 @@ var table = []run{
 	{target: "test-guarantees", minutes: 15},
 	{target: "test-race", minutes: 15},
 	{target: "fuzz", minutes: 30, settings: "FUZZTIME"},
-	{target: "test-processes", minutes: 80, settings: "CRASHES LOSS_FAULTS CHECKS FAULT_SEED SECONDS COMPARISONS TRIALS STORIES WEEKS"},
+	{
+		target: "test-processes", minutes: 90,
+		settings: "CRASHES ROUNDS LOSS_FAULTS CHECKS FAULT_SEED SECONDS COMPARISONS TRIALS STORIES WEEKS",
+	},
 	{target: "test-disks", minutes: 15, needs: needs(root), settings: "POWER_LOSSES FILE_SYSTEM"},
 	{target: "test-upgrade", minutes: 15, needs: needs(root)},
 	{target: "test-nodes", minutes: 120, needs: needs(root, npm), settings: "FAULTS_FOR FAULT_SEED SOAK"},

@@ -16,7 +16,7 @@ long-record: ## Print what test-long has recorded since the last release, and fa
 ##@ Long runs that need no root
 .PHONY: test-processes
 test-processes: ## The tests of real servers and the real operator, with larger numbers than in CI
-	@$(MAKE) --keep-going crashes test-quorum test-loss test-consistency-checks test-compressed test-big-move \
+	@$(MAKE) --keep-going crashes test-quorum test-applications test-loss test-consistency-checks test-compressed test-big-move \
 		differential agreement test-trial test-stories test-ageing test-insight
 
 .PHONY: test-tools
