@@ -16,7 +16,8 @@ func TestAMessageReachesOtherShardsWhenItsSendersWritesAreSafe(t *testing.T) {
 	}
 	subscriber, writer, bystander := other.Client(), home.Client(), home.Client()
 	subscriber.Do("SUBSCRIBE", "news")
-	home.Replicas()[0].Freeze()
+	replica := home.Replicas()[0]
+	replica.Freeze()
 	writer.Write([]byte("SET key value\r\nPUBLISH news written\r\n"))
 	bystander.AwaitInfo("everything", "lockstep_clients_awaiting_replicas", "1")
 	bystander.Do("PUBLISH", "news", "unrelated")
@@ -24,6 +25,6 @@ func TestAMessageReachesOtherShardsWhenItsSendersWritesAreSafe(t *testing.T) {
 		if got := fmt.Sprint(subscriber.Receive()); got != want {
 			t.Errorf("the subscriber got %s, want %s", got, want)
 		}
-		home.Replicas()[0].Thaw()
+		replica.Thaw()
 	}
 }
