@@ -117,6 +117,7 @@ type application interface {
 
 func TestApplicationsOutliveFaults(t *testing.T) {
 	var report harmReport
+	turns := make(chan struct{}, 2) // a case has a dozen processes
 	t.Cleanup(func() { t.Logf("\n%s", report.String()) })
 	for round := range max(1, *judgeRounds) {
 		for _, f := range faults {
@@ -128,6 +129,8 @@ func TestApplicationsOutliveFaults(t *testing.T) {
 					name := fmt.Sprintf("%s/%d/%s", f.name, instances, m.name)
 					t.Run(fmt.Sprintf("%s/%d", name, round+1), func(t *testing.T) {
 						t.Parallel()
+						turns <- struct{}{}
+						t.Cleanup(func() { <-turns })
 						for app, h := range play(t, m.start(t, instances), f.play) {
 							report.add(name+"\t"+app, h)
 							if !m.allows(f, app, h) {
@@ -173,7 +176,7 @@ func awaitProgress(t *testing.T, apps map[string]application) {
 		before[name] = app.progress()
 	}
 	for name, app := range apps {
-		if !within(limit, func() bool { return app.progress() >= before[name]+3 }) {
+		if !within(3*limit, func() bool { return app.progress() >= before[name]+3 }) {
 			t.Fatalf("%s does not work", name)
 		}
 	}

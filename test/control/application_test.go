@@ -3,7 +3,6 @@ package control
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -86,12 +85,16 @@ func (a *application) acknowledgedSince(moment time.Duration) []robustness.Reque
 	return slices.DeleteFunc(writes, func(q robustness.Request) bool { return q.Sent < moment })
 }
 
-// isRefused waits until the last error has a text.
-func (a *application) isRefused(text string) {
-	a.c.t.Helper()
-	a.c.eventually("writes fail with "+text, func(*v1alpha1.LockstepCluster) bool {
-		_, errors := a.seen()
-		return len(errors) > 0 && strings.Contains(errors[len(errors)-1], text)
+// refusesWrites waits until the primary answers a new write with NOREPLICAS. An application does not always see that error,
+// because its last write may have run, and then waits for its reply.
+func (c *cluster) refusesWrites() {
+	c.t.Helper()
+	c.eventually("writes fail with NOREPLICAS", func(*v1alpha1.LockstepCluster) bool {
+		with := options(c.primaryAddress(), c.password())
+		with.ReadTimeout, with.MaxRetries = time.Second, -1
+		probe := redis.NewClient(with)
+		defer func() { _ = probe.Close() }() // drops a write that waits
+		return redis.HasErrorPrefix(probe.Del(c.t.Context(), "no such key").Err(), "NOREPLICAS")
 	})
 }
 

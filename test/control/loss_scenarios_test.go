@@ -84,7 +84,7 @@ func (c *cluster) overdue(o *v1alpha1.LockstepCluster, client *application) (cut
 	c.t.Helper()
 	mend = c.kubelet.limitLinks(0, o.Status.Primary, replicasOf(o)...)
 	cut = client.recorder.Now()
-	client.isRefused("NOREPLICAS")
+	c.refusesWrites()
 	client.mustHaveStoppedWithin(testBound, cut)
 	return cut, mend
 }
@@ -206,7 +206,7 @@ func (c *cluster) killPrimaryThreeTimes(j *judge) {
 		if report := c.failedOver(epoch); report.To != o.Status.Primary {
 			c.t.Fatalf("%s has replaced %s", report.To, o.Status.Primary)
 		}
-		client.isRefused("NOREPLICAS")
+		c.refusesWrites()
 	}
 	client.mustHaveStoppedWithin(testBound, cut)
 	mend()

@@ -125,7 +125,7 @@ func TestTwoInstancesStopWritesAtTheBound(t *testing.T) {
 	c.signalAll(syscall.SIGSTOP, replicasOf(o)...)
 	frozen := j.recorder.Now()
 	c.succeeds(reader.Set(t.Context(), "own", "write", 0).Err())
-	client.isRefused("NOREPLICAS")
+	c.refusesWrites()
 	client.mustHaveStoppedWithin(bound, frozen)
 	if got, err := reader.Get(t.Context(), "own").Result(); got != "write" {
 		t.Errorf("a client reads its unreplicated write as %q, %v", got, err)

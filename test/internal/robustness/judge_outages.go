@@ -170,9 +170,18 @@ func (r *Record) silenced(from, until time.Duration) bool {
 	return r.anyFault(from, until, func(f Fault) bool { return f.Silences })
 }
 
+// mayAwaitReplicas reports whether a write may have run just as a fault took the replicas away, and that fault has lasted almost
+// until the request's end. The reply to such a write waits for the replicas without a limit.
+func (r *Record) mayAwaitReplicas(q Request) bool {
+	impairsReplica := func(f Fault) bool { return slices.ContainsFunc(f.Impairs, func(name string) bool { return name != q.Instance }) }
+	waits := r.Episode.Kind.Quorum || r.Episode.Kind.MaxLoss > 0
+	return waits && r.anyFault(q.Ended-longestWait, q.Ended, impairsReplica)
+}
+
 func (r *Record) hangingRequest() *Violation {
 	for _, q := range r.Requests {
-		if q.Client == AtInstance && q.Ended-q.Sent > longestWait+r.Load.LongestStall && !r.silenced(q.Sent, q.Ended) {
+		isLong := q.Client == AtInstance && q.Ended-q.Sent > longestWait+r.Load.LongestStall
+		if isLong && !r.silenced(q.Sent, q.Ended) && !r.mayAwaitReplicas(q) {
 			return broken(NoHanging, q.Ended, "a client of %s got neither a reply nor a close for %s", q.Instance, seconds(q.Ended-q.Sent))
 		}
 	}
