@@ -37,6 +37,8 @@ func (s *Server) causeOfHold() waits.Cause {
 		return waits.Disk
 	case state.Any(admit.Paced):
 		return waits.Replicas
+	case state.Any(admit.RepliesLag):
+		return waits.Disk
 	}
 	return waits.None
 }

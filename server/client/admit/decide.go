@@ -35,7 +35,7 @@ const (
 )
 
 // mayDelay are the states in which a command may have to wait although there is no reason to refuse it.
-const mayDelay = WritesPaused | Congested | Throttled | QuorumLags | AwaitsDisk | LeasePending | AwaitsGrowth
+const mayDelay = WritesPaused | Congested | Throttled | RepliesLag | AwaitsDisk | LeasePending | AwaitsGrowth
 
 // Decide returns what a server in the state s is to do with the command c.
 func Decide(c Command, s State) Verdict {
@@ -186,7 +186,7 @@ func paused(c Command, s State) bool {
 	case c.Class&BeginsMulti != 0:
 		return s.Any(HandingOver)
 	case c.Class&Publishes != 0:
-		s &^= QuorumLags // the reply to a message waits for no replica
+		s &^= RepliesLag // the reply to a message waits for no replica
 	}
 	return s.HoldsWrites() && c.mayWrite()
 }

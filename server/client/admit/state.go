@@ -29,11 +29,11 @@ const (
 	Quorum      // writes are acknowledged only when enough replicas have them
 	Unconfirmed // in quorum mode, the server has no valid lease, so another primary may have newer data
 	QuorumLost  // too few replicas have acknowledged the last writes
-	QuorumLags  // a write has waited long for the quorum, so clients' further writes wait, but not their messages
+	RepliesLag  // a write has waited long for the quorum or the AOF, so further writes wait, but no messages
 	AOFFailed   // the AOF takes no writes
 	Congested   // all changes wait, including expiry and eviction: for the disk, a snapshot or MIGRATE
 	Throttled   // only clients' writes wait: for replicas, for eviction or for the next event-loop iteration
-	Paced       // with Throttled or QuorumLags: the writes wait for replicas
+	Paced       // with Throttled or RepliesLag: the writes wait for replicas
 
 	// The caller of Observe adds the following states, and further causes of Congested and Throttled. Observe itself
 	// sets WritesPaused together with HandingOver.
@@ -75,12 +75,12 @@ func (s State) awaitsLeaseConfirmation() bool { return s.Any(LeaseExpired) && s.
 func Observe(core *commit.Core, now time.Duration) State {
 	node := core.Node()
 	s := when(!node.Leads(), Passive) | when(node.Follows(), Following) | when(core.Failure() != nil, AOFFailed) |
-		when(core.Crowded(), Congested) | when(core.StreamIsFull(), Throttled) | when(core.Surging() && !core.TurnIsFull(), Paced)
+		when(core.Crowded(), Congested) | when(core.StreamIsFull(), Throttled) | when(core.Paced(), Paced)
 	m := core.Machine()
 	if m == nil {
 		return s
 	}
-	s |= Managed | when(core.Quorum(), Quorum) | when(core.Stuck(), QuorumLost) | when(core.QuorumLags(), QuorumLags)
+	s |= Managed | when(core.Quorum(), Quorum) | when(core.Stuck(), QuorumLost) | when(core.RepliesLag(), RepliesLag)
 	switch m.Verdict(now) {
 	case instance.WritesAllowed:
 		return s
@@ -115,7 +115,7 @@ func (s State) ReplicatesMessages() bool {
 
 // HoldsWrites reports whether clients' writes have to wait.
 func (s State) HoldsWrites() bool {
-	return s.Any(WritesPaused | Congested | Throttled | QuorumLags | AwaitsDisk)
+	return s.Any(WritesPaused | Congested | Throttled | RepliesLag | AwaitsDisk)
 }
 
 // OnlyBusy reports whether writes wait for nothing but the server's own work: its disk, a snapshot, eviction, MIGRATE or
@@ -126,7 +126,7 @@ func (s State) OnlyBusy() bool {
 
 // AwaitsOthers reports whether writes wait for something outside the server: a client's pause, replicas or the operator.
 func (s State) AwaitsOthers() bool {
-	return s.Any(WritesPaused | Paced | QuorumLags | AwaitsGrowth | HandedOver)
+	return s.Any(WritesPaused | Paced | RepliesLag | AwaitsGrowth | HandedOver)
 }
 
 // changesBlocked are the states in which the server changes no data on its own initiative, as by expiry or eviction:

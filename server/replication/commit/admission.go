@@ -13,8 +13,8 @@ type backpressure struct {
 	iterationFull bool
 	// replicasBehind says that, in quorum mode or under a loss bound, too much of the stream is unacknowledged.
 	replicasBehind bool
-	// writeWaitsLong says that a reply has waited too long for the quorum: see Core.writeWaitsLong.
-	writeWaitsLong bool
+	// longWait is what a write has waited too long for: see Core.longWait.
+	longWait waitReason
 	// successorBehind says that the target of a handover has to catch up first: see catch_up.go.
 	successorBehind bool
 }
@@ -23,7 +23,7 @@ type backpressure struct {
 func (b backpressure) awaitsReplicas() bool { return b.awaitsQuorum() || b.successorBehind }
 
 // awaitsQuorum reports whether writers wait for an acknowledgement of the quorum.
-func (b backpressure) awaitsQuorum() bool { return b.replicasBehind || b.writeWaitsLong }
+func (b backpressure) awaitsQuorum() bool { return b.replicasBehind || b.longWait == forQuorum }
 
 // minDiskQueueBytes is the lower limit of MayAwaitDisk. With a smaller limit, a burst of large values would look like a
 // failing disk.
@@ -78,15 +78,18 @@ func (c *Core) Crowded() bool { return c.log.queueFull }
 
 // Surging reports whether backpressure makes clients' writes wait. Throttle turns backpressure on, and Relieve turns it
 // off.
-func (c *Core) Surging() bool { return c.backpressure.iterationFull || c.backpressure.awaitsReplicas() }
+func (c *Core) Surging() bool { return c.StreamIsFull() || c.RepliesLag() }
 
 // StreamIsFull reports whether backpressure applies to all that adds to the stream. Otherwise Surging spares published messages.
 func (c *Core) StreamIsFull() bool {
 	return c.backpressure.iterationFull || c.backpressure.replicasBehind || c.backpressure.successorBehind
 }
 
-// QuorumLags reports whether writes wait before they run, because an earlier write has waited too long for the quorum.
-func (c *Core) QuorumLags() bool { return c.backpressure.writeWaitsLong }
+// RepliesLag reports whether writes wait before they run, because an earlier write has waited too long for the quorum or the AOF.
+func (c *Core) RepliesLag() bool { return c.backpressure.longWait != notWaiting }
+
+// Paced reports whether writes wait for replicas, and not only for the next event-loop iteration or for the AOF.
+func (c *Core) Paced() bool { return c.backpressure.awaitsReplicas() && !c.TurnIsFull() }
 
 // TurnIsFull reports whether this event-loop iteration has added so much to the stream that further writes have to wait
 // for the next iteration.
@@ -121,22 +124,23 @@ func (c *Core) quorumLagsBy(limit Ticket) bool {
 // blockWritesIf turns backpressure on if the replicas are too far behind. Only Relieve turns it off.
 func (c *Core) blockWritesIf(tooFarBehind bool) {
 	if tooFarBehind && !c.backpressure.replicasBehind {
-		c.blockWrites(&c.backpressure.replicasBehind)
+		c.backpressure.replicasBehind = true
+		// Start the quorum timeout even if no reply waits, so that blocked writers get an error in the end.
+		c.beginQuorumWait()
+		c.timeHold()
 	}
 }
 
-// judgeWait turns backpressure on if a write has waited too long for the quorum.
+// judgeWait turns backpressure on if a write has waited too long. Only Relieve turns it off.
 func (c *Core) judgeWait() {
-	if !c.backpressure.writeWaitsLong && c.writeWaitsLong() {
-		c.blockWrites(&c.backpressure.writeWaitsLong)
+	why := c.longWait()
+	if why == notWaiting || why == c.backpressure.longWait {
+		return
 	}
-}
-
-// blockWrites sets a cause of backpressure. It starts the quorum timeout even if no reply waits, so that blocked writers get an
-// error in the end.
-func (c *Core) blockWrites(cause *bool) {
-	c.beginQuorumWait()
-	*cause = true
+	if why == forQuorum {
+		c.beginQuorumWait() // as in blockWritesIf
+	}
+	c.backpressure.longWait = why
 	c.timeHold()
 }
 
@@ -153,10 +157,14 @@ func (c *Core) Relieve() {
 	if !tooFarBehind && c.bounded() {
 		tooFarBehind = c.lossBoundBlocksWrites()
 	}
+	longWait := c.backpressure.longWait // judgeWait notices a change of the reason
+	if c.longWait() == notWaiting {
+		longWait = notWaiting
+	}
 	c.backpressure = backpressure{
 		iterationFull:   c.node.Unfed() > half,
 		replicasBehind:  c.backpressure.replicasBehind && tooFarBehind,
-		writeWaitsLong:  c.backpressure.writeWaitsLong && c.writeWaitsLong(),
+		longWait:        longWait,
 		successorBehind: c.backpressure.successorBehind && c.successorBlocksWrites(),
 	}
 	c.timeHold()

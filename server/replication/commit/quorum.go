@@ -103,7 +103,7 @@ func (c *Core) gracePeriod() time.Duration {
 
 // beginQuorumWait starts the quorum timeout, unless a client already waits for the quorum and so has started it.
 func (c *Core) beginQuorumWait() {
-	if c.AwaitingReplicas() == 0 && !c.backpressure.writeWaitsLong {
+	if c.AwaitingReplicas() == 0 && c.backpressure.longWait != forQuorum {
 		c.quorum.timeoutFrom, c.quorum.timeoutRestarted = c.host.Now(), false
 	}
 }
@@ -157,13 +157,21 @@ func (c *Core) acceptWritesAgain() {
 	c.host.Changed()
 }
 
-// writeWaitsLong reports whether, in quorum mode, a write has lacked the quorum for a lease duration. Its client may be about to
-// time out and send the write again. So new writes wait before they run, where they end with their connection.
-func (c *Core) writeWaitsLong() bool {
-	if !c.Quorum() || !c.machine.ActingPrimary() || c.Refuses() || c.quorumAllows(c.lastWrite()) {
-		return false
+// longWait returns what a write has been waiting for in quorum mode since a lease duration ago, or notWaiting. The write's client
+// may be about to time out and send the write again. So new writes wait before they run, where they end with their connection.
+func (c *Core) longWait() waitReason {
+	if !c.Quorum() || !c.machine.ActingPrimary() || c.Refuses() {
+		return notWaiting
 	}
-	return c.lag.times.ageBeyond(c.quorum.held, c.host.Now()) >= c.node.Lease()
+	last := c.lastWrite()
+	isOldBeyond := func(t Ticket) bool { return c.lag.times.ageBeyond(t, c.host.Now()) >= c.node.Lease() }
+	switch {
+	case !c.quorumAllows(last) && isOldBeyond(c.quorum.held):
+		return forQuorum
+	case !c.logAllows(last) && isOldBeyond(c.log.safe) && !c.awaitLog(last):
+		return forLog
+	}
+	return notWaiting
 }
 
 // watchQuorum enforces the quorum timeout. When the replicas have made no progress for quorumPatience lease durations, new
