@@ -126,6 +126,7 @@ func TestSerializabilityOfQuorum(t *testing.T) {
 	r.set = newShardSet(t, "quorum-shards")
 	r.set.fill()
 	r.workloads = []*listappend.Workload{r.single.startAppends(1), r.set.seed.startAppends(16)}
+	finishPops := []func() error{r.workloads[0].StartPops(), r.workloads[1].StartPops()}
 	r.awaitRecovery()
 
 	var deck []fault // every kind comes up before any is repeated
@@ -147,7 +148,10 @@ func TestSerializabilityOfQuorum(t *testing.T) {
 	}
 
 	t.Logf("faults: %v; %d slot moves were begun", r.counts, r.set.get().Status.LastMove)
-	for _, w := range r.workloads {
+	for i, w := range r.workloads {
+		if err := finishPops[i](); err != nil {
+			t.Error(err)
+		}
 		if !w.Finish().Valid() {
 			t.Error("that history is not strictly serializable")
 		}

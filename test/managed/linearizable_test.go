@@ -153,6 +153,7 @@ func TestQuorumWritesSurviveBetweenNamespaces(t *testing.T) {
 func raceThroughFaults(t *testing.T, n network) {
 	c := newTrio(t, n, 1, shortLease)
 	appends := c.startAppends()
+	finishPops := appends.StartPops()
 	race := chaos.StartRace(chaos.RaceOptions{Clients: 6, Address: c.address, Timeout: 2 * shortLease * time.Millisecond})
 	goesOn := func(after string) {
 		t.Helper()
@@ -202,6 +203,9 @@ func raceThroughFaults(t *testing.T, n network) {
 		goesOn("when it is back")
 	}
 	ops := race.Stop()
+	if err := finishPops(); err != nil {
+		t.Error(err)
+	}
 	if !appends.Finish().Valid() {
 		t.Error("the history of appends is not strictly serializable")
 	}

@@ -22,6 +22,7 @@ var aimedFaults = []struct{ guarantee, name, what, pkg, test string }{
 		"controllers/decide/failover", "TestAnElectionWaitsOutTheLastAcknowledgementOfAReplicaThatIsGone",
 	},
 	{"G4", "last-read", "a later read ends the wait of an earlier one", "test/managed", "TestALaterReadDoesNotEndTheWaitOfAnEarlierOne"},
+	{"G4", "early-pop", "the reply to a pop waits for no replica", "test/managed", "TestQuorumWritesSurvive"},
 	{"G4", "excluded-holder", "an excluded replica's writes are overlooked", "controllers/decide", "TestAnElectionWithAnExcludedReplica"},
 	{"G9", "paused-script", "a script writes during the pause of a switchover", "server/client/admit", "TestVerdicts"},
 	{"S2", "first-key", "a command reaches the target before the keys that it reads", "server/shard/export",
@@ -37,6 +38,7 @@ var aimedPlantings = map[string][][2]string{
 	"controllers/decide/failover/steps.go":  faultPlantings["controllers/decide/failover/steps.go"],
 	"server/execution.go": {
 		{`c.session.Seen = max(`, `if planted("last-read") { c.session.Seen = 0 }; $`},
+		{`s.effects.settlePushes(c)`, `$; if planted("early-pop") && spec.Name == "lpop" { c.session.Wrote, c.session.Seen = 0, 0 }`},
 	},
 	"server/client/admit/decide.go": {
 		{`return s.HoldsWrites() && c.mayWrite()`, `$ && (!planted("paused-script") || c.Flags&command.Write != 0)`},

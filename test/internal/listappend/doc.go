@@ -9,6 +9,7 @@
 //	client.go    how a client sends a transaction, and what it concludes from an error
 //	check.go     lost, repeated and phantom elements
 //	order.go     stale and reordered results
+//	pops.go      a queue beside the lists, whose pops are checked at once and are not in the history
 //
 // The verdict depends on the file alone, so anybody can repeat it with `go run ./test/check-history FILE`. The
 // package knows neither Kubernetes nor Lockstep: its clients need only RESP, and follow MOVED.
