@@ -173,7 +173,9 @@ func (r *Record) silenced(from, until time.Duration) bool {
 // mayAwaitReplicas reports whether a write may have run just as a fault took the replicas away, and that fault has lasted almost
 // until the request's end. The reply to such a write waits for the replicas without a limit.
 func (r *Record) mayAwaitReplicas(q Request) bool {
-	impairsReplica := func(f Fault) bool { return slices.ContainsFunc(f.Impairs, func(name string) bool { return name != q.Instance }) }
+	impairsReplica := func(f Fault) bool {
+		return slices.ContainsFunc(f.Impairs, func(name string) bool { return name != q.Instance })
+	}
 	waits := r.Episode.Kind.Quorum || r.Episode.Kind.MaxLoss > 0
 	return waits && r.anyFault(q.Ended-longestWait, q.Ended, impairsReplica)
 }

@@ -22,7 +22,9 @@ func emptyMemory(t *testing.T) string {
 func TestAStartSaysThatASlowDiskHasCostAcknowledgedWrites(t *testing.T) {
 	for name, size := range map[string]int{"shared memory has the write": 100, "it has no room": 2 << 20} {
 		t.Run(name, func(t *testing.T) {
-			directives := func(memory string) []string { return []string{"--appendonly", "yes", "--lockstep-shared-memory", memory} }
+			directives := func(memory string) []string {
+				return []string{"--appendonly", "yes", "--lockstep-shared-memory", memory}
+			}
 			disk, memory := &servertest.Disk{}, emptyMemory(t)
 			first := servertest.StartOn(t, disk, directives(memory)...)
 			writer := first.Client(t)
