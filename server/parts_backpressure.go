@@ -39,7 +39,8 @@ func (h partsHost) awaitValue(call *command.Call, bytes int64) bool {
 	return true
 }
 
-// forGrowth is Call.Waiting of a request that has begun, has had no effect, and is presented again after growth.
+// forGrowth is Call.Waiting of a request that has begun, has had no effect, and is presented again after growth. A script that
+// is abandoned for lagging replies (admit.RepliesLag) waits in the same way.
 var forGrowth = new(command.Wait)
 
 // overdraws reports whether c's command has to wait before it begins, although only its calls would show whether it needs

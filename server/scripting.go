@@ -43,7 +43,7 @@ type scriptRun struct {
 	// misplaced: the server refused it a write, because this instance is not the primary.
 	misplaced bool
 	killed    bool
-	abandoned bool // it needs memory, and begins again after growth
+	abandoned bool // its first write has to wait, as for growth, and it begins again later
 	slow      bool // it has taken longer than busy-reply-threshold
 	signalled bool // the log says that a shutdown waits for it
 	started   time.Duration

@@ -86,7 +86,7 @@ func TestAReplyOutlastsAStallThatEndsTheLease(t *testing.T) {
 
 func TestRetriesDoNotRunBehindAWriteThatWaitsLong(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 1500)
+	c := newCluster(t, 2000)
 	primary, replica := c.start("demo-1"), c.startProcess("demo-2")
 	primary.promoteSync(1, 1, 1, replica)
 	replica.follow(1, primary)
@@ -97,11 +97,17 @@ func TestRetriesDoNotRunBehindAWriteThatWaitsLong(t *testing.T) {
 	admin, retry := primary.Client(t), primary.send("RPUSH jobs one")
 	admin.AwaitBlocked(1)
 	admin.Must("0", "PUBLISH", "channel", "message")
+	admin.Must("0", "EVAL", "return redis.call('EXISTS', 'other')", "0")
+	const push = `EVAL "return redis.call('RPUSH', 'jobs', 'two')" 0`
+	impatient, patient := primary.send(push), primary.send(push)
+	admin.AwaitBlocked(3)
 	retry.Close()
-	admin.AwaitInfo("stats", "lockstep_dropped_requests", "1")
+	impatient.Close()
+	admin.AwaitInfo("stats", "lockstep_dropped_requests", "2")
 	replica.Signal(t, syscall.SIGCONT)
 	receives(t, first, "1")
-	admin.Must("1", "LLEN", "jobs")
+	receives(t, patient, "2")
+	admin.Must("2", "LLEN", "jobs")
 }
 
 func TestAReadWaitsOnlyForWritesToItsOwnKeys(t *testing.T) {

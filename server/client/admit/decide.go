@@ -54,6 +54,9 @@ func Decide(c Command, s State) Verdict {
 		if c.Class&Restartable != 0 && c.awaitsGrowth(s) {
 			return wait(Growth)
 		}
+		if c.Class&Restartable != 0 && c.Class&Writes != 0 && s.Any(RepliesLag) {
+			return wait(Pause)
+		}
 	case reasons != 0 || c.Session&^FromStream != 0 || s.Any(mayDelay):
 		// The condition only saves time: an ordinary client of a healthy server skips divert.
 		if v, diverted := divert(c, s, reasons); diverted {
@@ -185,8 +188,8 @@ func paused(c Command, s State) bool {
 		return s.Any(WritesPaused)
 	case c.Class&BeginsMulti != 0:
 		return s.Any(HandingOver)
-	case c.Class&Publishes != 0:
-		s &^= RepliesLag // the reply to a message waits for no replica
+	case c.Class&ForPrimary != 0 && c.Flags&command.Write == 0:
+		s &^= RepliesLag // the reply to a message waits for no replica, and a plain script waits when it turns out to write
 	}
 	return s.HoldsWrites() && c.mayWrite()
 }

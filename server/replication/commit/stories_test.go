@@ -79,7 +79,8 @@ func TestStories(t *testing.T) {
 		"after a lease new writes wait before they run": "cluster quorum write reply=advance 999ms grant reply=none surging=false " +
 			"1ms reply=none surging=true relieve surging=true ack relieve surging=false",
 		"also if the write waits for the AOF, for which nobody is refused": "cluster everysec disk quorum write " +
-			"reply=advance 40ms reply=none ack 960ms grant reply=hold surging=true 3s tick refuses=false held=false disk relieve surging=false",
+			"reply=advance 40ms reply=none ack 960ms grant reply=hold surging=true " +
+			"3s tick refuses=false held=false disk relieve surging=false",
 		"until they are refused": "cluster quorum write reply=advance 1s reply=none 3s tick relieve surging=false refuses=true",
 		"a reply outwaits the lease": "cluster quorum write reply=advance 2s ping reply=hold 5s tick ping reply=hold ack reply=stall " +
 			"1s reply=none grant reply=release",
