@@ -99,9 +99,10 @@ type conn struct {
 	replica *link.Feed // its side of replication, when this is a replica
 	session commit.Session
 
-	published commit.Ticket // of its last message in quorum mode, for which WAIT waits, but no reply
-	heldReads heldReads
-	catchUp   catchUp
+	published  commit.Ticket // of its last message in quorum mode, for which WAIT waits, but no reply
+	pinned     commit.Ticket // the part of session.Seen that withdrawReads cannot take back
+	heldPushes []*heldPush
+	catchUp    catchUp
 
 	sendsMuch bool // see noteSender
 	departure
@@ -153,7 +154,7 @@ func (s *Server) closeConn(c *conn) {
 		s.proxy.End(c)
 	}
 	s.dropped += cap(c.in) + c.out.Size() + c.parser.Memory()
-	c.in = nil
+	c.in, c.heldPushes = nil, nil
 	s.valuesUsed(c)
 	s.buffers.Discard(&c.out)
 	c.out.HardLimit = nil // nothing would release another mapping

@@ -7,7 +7,7 @@ import (
 )
 
 // A wait of the server must not fill a client's output limit. So a client's requests stop running while many of its replies are
-// held. The requests that pile up during a wait would fill the limit all the same if they ran at once. So afterwards they run
+// held, or many pushes. The requests that pile up during a wait would fill the limit all the same if they ran at once. So afterwards they run
 // only as fast as the client reads, until the client has read nothing for longWait. It may be one that sends all requests first.
 
 // mostUnsentReplies is how many bytes of replies may wait in either case. That allows 250 MB/s with a round trip of 1 ms.
@@ -29,7 +29,7 @@ func (c *conn) awaitReplies() bool {
 		most = 0
 	}
 	switch left := c.catchUp.until - s.clock.Mono; {
-	case c.session.Held() && c.out.Held() > most:
+	case c.session.Held() && (c.out.Held() > most || s.effects.pushes.isFull()):
 	case left > 0 && c.out.Unsent() > most:
 		s.reactor.After(left, func() {
 			if s.clock.Mono >= c.catchUp.until {

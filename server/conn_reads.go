@@ -8,43 +8,34 @@ import (
 // In quorum mode a read waits for the writes that it shows. Once the replicas count as silent, that wait has no end in sight. A
 // read has had no effect, so the server can take its reply back and answer with an error, which keeps the connection usable.
 
-// heldReads counts the replies to reads in a client's output that are not released, before and behind the mark of commit.Action.
-type heldReads struct{ marked, later replyCount }
-
-type replyCount struct{ replies, bytes int }
-
-func (h *heldReads) add(bytes int) {
-	if bytes > 0 { // CLIENT REPLY may have silenced the read, or the read blocks
-		h.later = replyCount{h.later.replies + 1, h.later.bytes + bytes}
-	}
-}
-
-func (h *heldReads) advance() { *h = heldReads{marked: h.later} }
-
-// refuseUnconfirmable is called for a command that has written nothing, and has seen newer writes than seen. If silent replicas
-// lack those writes, an error takes the place of the reply, which begins at before.
-func (c *conn) refuseUnconfirmable(inv *invocation, before int, seen commit.Ticket) {
+// noteRead is called for a command that has written nothing, but may have read an unsafe write. Its reply begins at before.
+func (c *conn) noteRead(before int) {
 	s := c.server
-	isComplete := inv.Waiting == nil && !c.replyIsLate() && !c.has(flagCloseNow)
-	if !s.core.Unconfirmable(c.session.Seen) || !isComplete || s.executing.published {
-		return
+	switch saw := s.executing.saw; {
+	case s.core.Settled(saw), c.has(flagClosed | flagCloseNow):
+	case c.blocked != nil, s.executing.published: // its reply comes later, or an error would have it repeat its message
+		c.pin(saw)
+	default:
+		c.see(saw) // withdrawReads may have run in the middle of a slow script
+		c.out.MarkWithdrawable(before)
+		c.withdrawReads()
 	}
-	s.buffers.Cut(&c.out, before)
-	c.session.Seen, inv.Counted = seen, false
-	inv.Fail(admit.ErrUnconfirmed)
 }
 
-// withdrawHeldReads is called when the replicas begin to count as silent. If c waits for nothing but replies to reads, it gets errors.
-func (c *conn) withdrawHeldReads() {
-	s, h := c.server, c.heldReads
-	onlyReads := c.out.Held() > 0 && c.out.Held() == h.marked.bytes+h.later.bytes && !c.replyIsLate()
-	if !onlyReads || !c.session.AwaitsQuorum() || !s.core.Unconfirmable(c.session.Seen) {
+// pin makes c's replies wait for the stream up to t, whatever withdrawReads takes back.
+func (c *conn) pin(t commit.Ticket) {
+	c.pinned, c.session.Seen = max(c.pinned, t), max(c.session.Seen, t)
+}
+
+// withdrawReads replaces c's replies to reads of unsafe writes by errors, if the replicas are silent and c waits for nothing else.
+func (c *conn) withdrawReads() {
+	s := c.server
+	if !s.core.Unconfirmable(c.session.Seen) || s.core.Unconfirmable(max(c.session.Wrote, c.pinned)) {
 		return
 	}
-	s.buffers.Withdraw(&c.out)
-	for range h.marked.replies + h.later.replies {
-		s.replyOutcome(c, admit.ErrUnconfirmed)
+	refusal := []byte("-" + admit.ErrUnconfirmed + "\r\n")
+	for range s.buffers.Withdraw(&c.out, refusal) {
+		s.stats.CountError(refusal, false)
 	}
-	c.heldReads = heldReads{}
-	s.core.Withdraw(c.asSession())
+	s.core.Withdraw(c.asSession(), c.pinned)
 }

@@ -16,7 +16,7 @@ func (s *Server) request(c *conn, args [][]byte, size int) bool {
 	if s.stopped {
 		return false // the final snapshot is written, and no write may be acknowledged that is not in it
 	}
-	if c.out.Unsent() > outputCheck && c.awaitReplies() {
+	if (c.out.Unsent() > outputCheck || s.effects.pushes.isFull()) && c.awaitReplies() {
 		return false
 	}
 	spec, err := s.commands.Resolve(args, c.has(flagPrimary) || c.has(flagSource) && string(args[0]) == transfer.Command)
@@ -79,17 +79,24 @@ func (s *Server) divert(v admit.Verdict, c *conn, spec *command.Spec, args [][]b
 // effects, the monitors, the accounting, the reply, and pushes that waited for it. The
 // commands of a transaction pass here as well, inside EXEC.
 func (s *Server) run(c *conn, inv *invocation, v admit.Verdict, spec *command.Spec, args [][]byte, size int) {
+	if len(c.heldPushes) > 0 && s.effects.depth == 0 {
+		s.effects.pushes.makeWayFor(c, spec)
+	}
 	began, before, commands := s.executing.began, len(c.out.Buf), c.commands
 	again := c.blocked != nil // the command has waited for keys
 	s.prepare(c, inv, args, c.db, size)
 	whole := s.executing.client == nil
 	c.out.Most = s.replyBound(c, spec)
-	wrote, seen := c.session.Wrote, c.session.Seen
-	s.executing.published = s.executing.published && !whole
+	wrote := c.session.Wrote
+	if whole {
+		s.executing.saw, s.executing.published = 0, false
+	}
 	s.execute(c, inv, v, spec)
 	c.out.Most = 0
-	if whole && c.session.Seen > seen && c.session.Wrote == wrote {
-		c.refuseUnconfirmable(inv, before, seen)
+	onlyRead := whole && s.executing.saw != 0 && c.session.Wrote == wrote
+	if onlyRead && inv.Waiting != nil && spec.Flags&command.ReadOnly != 0 && s.core.Unconfirmable(s.executing.saw) {
+		inv.Waiting = nil // not even the reply to its timeout could leave
+		inv.Fail(admit.ErrUnconfirmed)
 	}
 	if inv.Waiting == forGrowth {
 		s.buffers.Cut(&c.out, before)
@@ -113,8 +120,8 @@ func (s *Server) run(c *conn, inv *invocation, v admit.Verdict, spec *command.Sp
 		s.complete(c, inv, spec, took, before, whole)
 	}
 	if whole {
-		if v.Reply&admit.Revealed != 0 && spec.Flags&command.ReadOnly != 0 {
-			c.heldReads.add(len(c.out.Buf) - before)
+		if onlyRead {
+			c.noteRead(before)
 		}
 		s.afterReply(c, spec)
 		if s.saver.Running() {

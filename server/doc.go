@@ -41,7 +41,7 @@
 //	blocking.go  commands that wait for keys
 //	scripting*.go   running a script, and what other clients may do meanwhile
 //	push.go      messages to clients that no request asked for
-//	push_forward.go   messages that wait before they go to other shards
+//	push_held.go those that wait until their writes are safe
 //	parts_keystats.go    the server as package keystats sees it
 //	parts_download.go    how the next two send files to a tool
 //	parts_lost_writes.go REPLCHECK LOSTWRITES

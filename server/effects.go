@@ -26,8 +26,7 @@ type effects struct {
 	effectsPiece                // the last of them
 	earlier      []effectsPiece // those before, if the group is large
 	tap          func([][]byte) // gets each effect while slots move; otherwise nil
-	receivers    []*conn        // have got pushes that may tell of these effects: see settlePushes
-	forwards     heldForwards   // and so may these messages for other shards
+	pushes       heldPushes     // that may tell of these effects
 }
 
 // effectsPiece is a part of a group.

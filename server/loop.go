@@ -132,7 +132,7 @@ func (s *Server) endTurn() {
 		s.aof.MarkStream(s.streamDB())
 	}
 	s.observers.Tracking.Broadcast()
-	s.effects.settlePushes(nil)
+	s.effects.pushes.settle(nil)
 	if s.clientSizes.limit > 0 {
 		s.evictClients()
 	}
@@ -149,7 +149,7 @@ func (s *Server) commitTurn(busy *commit.Session) {
 		if r.Announce {
 			s.publish()
 		}
-		s.effects.forwards.release(s)
+		pushed := s.effects.pushes.releaseAfterReady() // first, so that a write's own invalidation leaves with its reply
 		for _, reply := range r.Replies {
 			s.deliver(clientOf(reply.Session), reply.Action)
 		}
@@ -161,11 +161,11 @@ func (s *Server) commitTurn(busy *commit.Session) {
 		}
 		if r.Announce {
 			for _, c := range s.conns {
-				c.withdrawHeldReads()
+				c.withdrawReads()
 			}
 			s.reactor.Again() // for the errors
 		}
-		if len(s.core.Submitted()) == 0 || len(r.Replies)+len(r.Watched) == 0 {
+		if len(s.core.Submitted()) == 0 || (len(r.Replies)+len(r.Watched) == 0 && !pushed) {
 			return
 		}
 	}
@@ -187,7 +187,6 @@ func (s *Server) deliver(c *conn, action commit.Action) {
 		return
 	case commit.Release:
 		c.out.Release()
-		c.heldReads = heldReads{}
 		if c.writable(s); s.clientSizes.limit > 0 {
 			s.measure(c)
 		}
@@ -195,7 +194,6 @@ func (s *Server) deliver(c *conn, action commit.Action) {
 		return
 	case commit.Advance:
 		c.out.Advance()
-		c.heldReads.advance()
 		_ = s.send(c) // a failure comes again when the rest is released
 		c.repliesLeft(c.netOutput > sent)
 	case commit.Stall:

@@ -203,7 +203,7 @@ func (s *Server) cmdExec(call *command.Call) {
 		return
 	case s.observers.Watches.Spoiled(&c.watches):
 		s.endTransaction(c)
-		c.session.Seen = max(c.session.Seen, s.observers.Revealed.Newest())
+		c.see(s.observers.Revealed.Newest())
 		call.Out.NullArray()
 		return
 	}

@@ -26,6 +26,7 @@ type partsHost struct{ linkHost }
 // initParts makes them.
 func (s *Server) initParts() {
 	h := partsHost{linkHost{s}}
+	s.effects.pushes.server = s
 	s.managed.backpressure = backpressure.New(h)
 	s.managed.keyStats = keystats.New(h, s.keyspace)
 	s.pubsub = pubsub.New(h, s.keyspace)
@@ -93,7 +94,7 @@ func (h partsHost) Propagate(call *command.Call) (deliver bool) {
 	}
 	if n := h.s.shard; n != nil {
 		n.Relay(call.Args)
-		if call.Spec.Name == "publish" && !session(call).has(flagPrimary|flagShard) && !h.s.effects.forwards.forward(h.s, call) {
+		if call.Spec.Name == "publish" && !session(call).has(flagPrimary|flagShard) && !h.s.effects.pushes.forward(call) {
 			return false
 		}
 	}

@@ -12,11 +12,14 @@ import (
 // connection that speaks RESP2 it becomes an array of the same parts.
 func (c *conn) Push(message []byte) {
 	s := c.server
-	if c == s.executing.client {
+	switch {
+	case c == s.executing.client:
 		s.hold(c, message)
-		return
+	case s.effects.pushes.holds():
+		s.effects.pushes.add(c, message, nil)
+	default:
+		s.pushNow(c, message)
 	}
-	s.pushNow(c, message)
 }
 
 // hold keeps a message for c until its command has been answered. The output limit applies to it,
@@ -40,6 +43,8 @@ const noPushes = flagClosed | flagCloseNow | flagCloseAfterReply | flagReplica
 func (c *conn) PushShared(begun []byte, last store.Draft) {
 	s := c.server
 	switch {
+	case c != s.executing.client && s.effects.pushes.holds():
+		s.effects.pushes.add(c, begun, last)
 	case c == s.executing.client || c.replyIsLate() || !c.out.Borrows:
 		whole := resp.Writer{Buf: begun}
 		whole.Bulk(last)
@@ -47,7 +52,6 @@ func (c *conn) PushShared(begun []byte, last store.Draft) {
 	case !c.has(noPushes):
 		hadRoom, hadList := cap(c.out.Buf), c.out.LoanList()
 		c.out.Buf = appendPush(c.out.Buf, begun, c)
-		c.noteReceiver()
 		s.buffers.ShareMessage(&c.out, last)
 		s.clientSizes.outgrew(hadList, c.out.LoanList())
 		s.pushed(c)
@@ -61,38 +65,8 @@ func (s *Server) pushNow(c *conn, message []byte) {
 	}
 	buf, hadRoom := c.pushBuffer(), cap(c.out.Buf)
 	*buf = appendPush(*buf, message, c)
-	c.noteReceiver()
 	s.pushed(c)
 	s.delivered(c, hadRoom)
-}
-
-// noteReceiver keeps c's output back until settlePushes, in quorum mode. The write that a push tells of is not in the stream yet.
-func (c *conn) noteReceiver() {
-	s := c.server
-	if s.observers.Revealed.Recording() && !c.session.Unsettled {
-		c.session.Unsettled = true
-		s.effects.receivers = append(s.effects.receivers, c)
-	}
-}
-
-// settlePushes makes the new pushes wait for the writes that they may tell of. These are what the sender of the last command has
-// written or read. Without a sender, as for expiry, eviction and broadcast invalidations, they are all writes.
-func (e *effects) settlePushes(sender *conn) {
-	hasNewPushes := len(e.receivers) > 0 || e.forwards.settled < len(e.forwards.messages)
-	if !hasNewPushes || e.depth > 0 {
-		return
-	}
-	e.server.settleChanges()
-	told := e.server.observers.Revealed.Newest()
-	if sender != nil {
-		told = max(sender.session.Wrote, sender.session.Seen)
-	}
-	for _, c := range e.receivers {
-		c.session.Seen, c.session.Unsettled = max(c.session.Seen, told), false
-	}
-	e.forwards.settle(told)
-	clear(e.receivers)
-	e.receivers = e.receivers[:0]
 }
 
 func (c *conn) replyIsLate() bool { return c.blocked != nil && c.blocked.late }

@@ -59,7 +59,8 @@ func (s *Server) resourceRefusal() *instance.Refusal {
 			s.repl.Sync().Replicas, s.repl.Sync().MaxLoss)}
 	case state.Any(admit.QuorumLost):
 		return &instance.Refusal{Reason: instance.RefusesReplicas, Message: fmt.Sprintf(
-			"fewer than %d replicas acknowledge writes, which durability.mode Quorum asks for", s.repl.Sync().Replicas)}
+			"fewer than %d replicas acknowledge writes, which durability.mode Quorum asks for; reads of what they lack fail too",
+			s.repl.Sync().Replicas)}
 	case s.refusesForLastCopy():
 		return &instance.Refusal{Reason: instance.RefusesReplicas,
 			Message: "its data ends with its pod, which is being deleted, and no replica has taken over yet"}

@@ -110,7 +110,10 @@ func (s *Server) setReplicaOf(t link.Target) {
 // RoleChanged implements commit.Host: it does to clients what a transition means for them.
 func (h linkHost) RoleChanged(change commit.RoleChange) {
 	s := h.s
-	s.effects.forwards = heldForwards{} // this server will not learn whether their writes are safe
+	if change.To == commit.Yielded {
+		s.effects.pushes.release() // the successor's last acknowledgement may have come in this event-loop iteration
+	}
+	s.effects.pushes.giveUp()
 	s.managed.relay.RoleChanged(s.managed.alive, change)
 	if m := &s.managed; m.machine != nil && change.To == commit.Primary {
 		m.mover.Promoted(m.machine.RoleEpoch(), m.slotFloor)

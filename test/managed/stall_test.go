@@ -137,16 +137,18 @@ func TestAReadWaitsOnlyForWritesToItsOwnKeys(t *testing.T) {
 func TestAReadThatCannotBeAnsweredGetsAnErrorAndKeepsItsConnection(t *testing.T) {
 	t.Parallel()
 	primary, replica := impatientPair(t)
-	primary.Client(t).Must("OK", "SET", "old", "value")
+	large := strings.Repeat("v", 64<<10) // is sent from the keyspace, and not copied
+	primary.Client(t).Must("OK", "MSET", "old", "value", "large", large)
 	replica.freeze()
-	primary.send("SET new value")
+	primary.send(`EVAL "redis.call('XADD','stream','*','f','v') redis.call('MSET','new','value','larger',string.rep('r',65536))" 0`)
 	primary.awaitWaiting(1)
-	reader := primary.send("GET new; DBSIZE")
-	receives(t, reader, "NOREPLICAS", "NOREPLICAS")
+	reader := primary.send("GET large; GET new; PING; GET larger; GET large; MULTI; GET new; EXEC; DBSIZE; GET old")
+	receives(t, reader, large, "NOREPLICAS", "PONG", "NOREPLICAS", large, "OK", "QUEUED", "NOREPLICAS", "NOREPLICAS", "value")
 	for _, read := range []string{"GET new", "SCAN 0", "KEYS *", `EVAL "return redis.call('GET','new')" 0`, "XREAD BLOCK 0 STREAMS new 0"} {
 		reader.Write([]byte("GET old\r\n" + read + "\r\nGET old\r\n"))
 		receives(t, reader, "value", "NOREPLICAS", "value")
 	}
+	receives(t, primary.send("XREAD BLOCK 0 STREAMS stream $; GET old"), "NOREPLICAS", "value")
 	receives(t, primary.send("MULTI; GET new; EXEC; GET old"), "OK", "QUEUED", "NOREPLICAS", "value")
 	replica.Signal(t, syscall.SIGCONT)
 	primary.awaitWaiting(0)
@@ -181,23 +183,79 @@ func TestNoPushTellsOfAWriteBeforeItIsSafe(t *testing.T) {
 			t.Parallel()
 			primary, replica := pair(t, longLease)
 			doAll(t, primary.Client(t), "SET key old; CONFIG SET notify-keyspace-events EA")
-			patient, dismissed := primary.send(test.listen), primary.send(test.listen)
+			listener := primary.send(test.listen)
 			for range strings.SplitSeq(test.listen, ";") {
-				patient.RawReply()
-				dismissed.RawReply()
+				listener.RawReply()
 			}
 			replica.freeze()
 			primary.send(test.write)
-			primary.awaitWaiting(3)
-			primary.Client(t).Must("1", "CLIENT", "KILL", "ADDR", dismissed.Conn().LocalAddr().String())
-			if told := dismissed.AwaitClose(); told != "" {
-				t.Errorf("a client was told %.100q", told)
+			primary.awaitWaiting(1)
+			if strings.Contains(test.write, "PX") {
+				primary.Client(t).AwaitInfo("stats", "expired_keys", "1")
+			}
+			if told := listener.Raw("PING"); !strings.Contains(strings.ToLower(told), "pong") {
+				t.Fatalf("a client was told %.100q", told)
 			}
 			replica.Signal(t, syscall.SIGCONT)
-			if told := patient.RawReply(); !strings.Contains(told, "key") {
+			if told := listener.RawReply(); !strings.Contains(told, "key") {
 				t.Errorf("when the write was safe, a client was told %.100q", told)
 			}
 		})
+	}
+}
+
+func TestAHeldPushKeepsNeitherReadsNorOtherMessagesBack(t *testing.T) {
+	t.Parallel()
+	primary, replica := pair(t, longLease)
+	doAll(t, primary.Client(t), "SET key old; SET other there")
+	cache, subscriber := primary.send("HELLO 3; CLIENT TRACKING ON; GET key"), primary.send("SUBSCRIBE channel")
+	receives(t, cache, "", "OK", "old")
+	receives(t, subscriber, "[subscribe")
+	replica.freeze()
+	primary.send("SET key new; PUBLISH channel first; PUBLISH channel second")
+	primary.awaitWaiting(1)
+	cache.Must("there", "GET", "other")
+	primary.Client(t).Must("1", "PUBLISH", "channel", "unrelated")
+	receives(t, subscriber, "[message channel unrelated]")
+	subscriber.Send("UNSUBSCRIBE") // nothing may come behind its reply
+	primary.awaitWaiting(2)
+	replica.Signal(t, syscall.SIGCONT)
+	receives(t, subscriber, "[message channel first]", "[message channel second]", "[unsubscribe")
+	receives(t, cache, "[invalidate [key]]")
+}
+
+func TestAClientWhosePushIsHeldIsDisconnectedWhenTheRoleEnds(t *testing.T) {
+	t.Parallel()
+	primary, replica := pair(t, longLease)
+	cache := primary.send("HELLO 3; CLIENT TRACKING ON; GET key")
+	receives(t, cache, "", "OK", "<nil>")
+	replica.freeze()
+	primary.send("SET key new")
+	primary.awaitWaiting(1)
+	primary.fence(2)
+	if told := cache.AwaitClose(); told != "" {
+		t.Errorf("the client was told %q", told)
+	}
+}
+
+func TestHeldMessagesMakeTheirSenderWait(t *testing.T) {
+	t.Parallel()
+	const messages = 12 // of a MiB each
+	primary, replica := impatientPair(t)
+	admin, subscriber := primary.Client(t), primary.send("SUBSCRIBE channel")
+	receives(t, subscriber, "[subscribe")
+	replica.freeze()
+	publisher := primary.send("SET key value")
+	primary.awaitRefusal() // from now on the stream sets messages no limit
+	go func() {
+		for i := range messages {
+			_, _ = publisher.Conn().Write(servertest.Request("PUBLISH", "channel", fmt.Sprint(i, " ", strings.Repeat("m", 1<<20))))
+		}
+	}()
+	admin.AwaitBlocked(1)
+	replica.Signal(t, syscall.SIGCONT)
+	for i := range messages {
+		receives(t, subscriber, fmt.Sprintf("[message channel %d m", i))
 	}
 }
 

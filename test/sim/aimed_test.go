@@ -37,8 +37,8 @@ var aimedPlantings = map[string][][2]string{
 	"controllers/decide/failover/lock.go":   faultPlantings["controllers/decide/failover/lock.go"],
 	"controllers/decide/failover/steps.go":  faultPlantings["controllers/decide/failover/steps.go"],
 	"server/execution.go": {
-		{`c.session.Seen = max(`, `if planted("last-read") { c.session.Seen = 0 }; $`},
-		{`s.effects.settlePushes(c)`, `$; if planted("early-pop") && spec.Name == "lpop" { c.session.Wrote, c.session.Seen = 0, 0 }`},
+		{`c.session.Seen = max(`, `if planted("last-read") { c.session.Seen, c.server.executing.saw = 0, 0 }; $`},
+		{`s.effects.pushes.endCommand(c)`, `$; if planted("early-pop") && spec.Name == "lpop" { c.session.Wrote, c.session.Seen = 0, 0 }`},
 	},
 	"server/client/admit/decide.go": {
 		{`return s.HoldsWrites() && c.mayWrite()`, `$ && (!planted("paused-script") || c.Flags&command.Write != 0)`},

@@ -6,6 +6,7 @@
 //
 //	socket.go, socket_options.go   one connection, encrypted or not
 //	output.go      a client's unsent replies. loans.go: those that lie in the keyspace
+//	withdraw.go    replacing replies that were not released
 //	retained.go    values that only unsent replies keep in memory
 //	pool.go        the large buffers that all clients share. mappings.go: those outside the heap
 //	tls*.go        certificates, and the clients of the TLS port until they are connections

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"slices"
 	"syscall"
 
 	"github.com/lockstep-db/lockstep/server/net/resp"
@@ -17,11 +18,12 @@ type Output struct {
 	// Kept is how many bytes are in use only for its loans, when they were last weighed.
 	Kept int
 
-	sent      int // of Buf, like the next two
-	released  int
-	mark      int    // see Advance
-	weighedAt int    // what all loans kept when LoansHaveGrown last weighed
-	mapping   buffer // where Buf was moved when it became large; zero: nowhere
+	sent         int // of Buf, like the next two
+	released     int
+	mark         int    // see Advance
+	withdrawable []span // of the replies that are not released, in order
+	weighedAt    int    // what all loans kept when LoansHaveGrown last weighed
+	mapping      buffer // where Buf was moved when it became large; zero: nowhere
 }
 
 // Sent is how many bytes at the front of Buf are written.
@@ -34,15 +36,12 @@ func (o *Output) Unsent() int { return len(o.Buf) - o.sent }
 func (o *Output) Held() int { return len(o.Buf) - o.released }
 
 // Release lets all replies so far leave.
-func (o *Output) Release() { o.released, o.mark = len(o.Buf), 0 }
+func (o *Output) Release() { o.released, o.mark, o.withdrawable = len(o.Buf), 0, o.withdrawable[:0] }
 
 // Advance lets those leave that were there at the last Advance.
-func (o *Output) Advance() { o.released, o.mark = max(o.released, o.mark), len(o.Buf) }
-
-// Withdraw removes the replies that are not released.
-func (p *Pool) Withdraw(o *Output) {
-	p.Cut(o, o.released)
-	o.mark = 0
+func (o *Output) Advance() {
+	o.released, o.mark = max(o.released, o.mark), len(o.Buf)
+	o.withdrawable = slices.DeleteFunc(o.withdrawable, func(s span) bool { return s.from < o.released })
 }
 
 // Size is how many bytes of memory the buffer takes.
@@ -94,6 +93,9 @@ func (p *Pool) compact(o *Output) {
 		for i := range o.Loans {
 			o.Loans[i].At -= gone
 		}
+		for i, s := range o.withdrawable {
+			o.withdrawable[i] = span{s.from - gone, s.to - gone}
+		}
 		o.sent, o.released, o.mark = 0, o.released-gone, max(0, o.mark-gone)
 		p.Fit(o)
 	}
@@ -102,6 +104,6 @@ func (p *Pool) compact(o *Output) {
 // Discard removes all replies.
 func (p *Pool) Discard(o *Output) {
 	p.Cut(o, 0)
-	o.Buf, o.sent, o.released, o.mark = nil, 0, 0, 0
+	o.Buf, o.sent, o.released, o.mark, o.withdrawable = nil, 0, 0, 0, nil
 	p.Fit(o)
 }

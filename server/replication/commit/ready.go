@@ -130,12 +130,12 @@ func (c *Core) stillWaits(s *Session) bool {
 }
 
 // decide judges the submitted sessions, adds the decisions to r.Replies, and parks the sessions whose replies have to
-// wait. The session busy, whose script is still running, stays submitted for a later Ready, as does an Unsettled session.
+// wait. The session busy, whose script is still running, stays submitted for a later Ready.
 func (c *Core) decide(busy *Session, r *Ready) {
 	all := &c.sessions
 	remaining := all.pending[:0]
 	for _, s := range all.pending {
-		if s == busy || s.Unsettled {
+		if s == busy {
 			remaining = append(remaining, s)
 			continue
 		}

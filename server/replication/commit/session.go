@@ -5,10 +5,8 @@ type Session struct {
 	// Client belongs to the host, which uses the field to find the connection of a Session in a Ready.
 	Client any
 	// Wrote is the ticket of the client's last write, and Seen is the ticket of the newest write that the client has
-	// read, or that a push tells of. The host sets both. Seen counts only in quorum mode.
+	// read, or that a push in its output tells of. The host sets both. Seen counts only in quorum mode.
 	Wrote, Seen Ticket
-	// Unsettled says that a push tells of a write that has no ticket yet, as in a running script. No reply leaves meanwhile.
-	Unsettled bool
 
 	mark            Ticket // what the replies before the host's mark reveal (see Action); 0 if there is no mark
 	sent            Ticket // what the replies that have already left reveal
@@ -63,9 +61,9 @@ func (c *Core) Submit(s *Session) {
 // Submitted returns the sessions that wait for the next Ready. The caller must not change the slice.
 func (c *Core) Submitted() []*Session { return c.sessions.pending }
 
-// Withdraw is called when the host has replaced all of the session's waiting replies by errors that show no data.
-func (c *Core) Withdraw(s *Session) {
-	s.Seen, s.mark = 0, 0
+// Withdraw is called when the host has replaced waiting replies by errors, so that the rest show no more than seen.
+func (c *Core) Withdraw(s *Session, seen Ticket) {
+	s.Seen, s.mark = seen, 0
 	c.Submit(s)
 }
 
