@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -13,6 +14,9 @@ import (
 
 // queueKey is in the first group.
 const queueKey = "append:{0}:queue"
+
+// workTakes is the worker's time for one number.
+const workTakes = 10 * time.Millisecond
 
 // StartPops adds a queue of unique numbers, with a producer and a slower worker. If a pop is answered before it is safe, a
 // failover brings its number back. finish stops both, and returns an error if that has happened. The servers must be serving then.
@@ -33,11 +37,23 @@ func (w *Workload) StartPops() (finish func() error) {
 		})
 	}
 	pushed, delivered := 0, map[string]int{}
+	// A pop of a number whose push is lost too would go unnoticed. So the worker takes only acknowledged numbers. It is
+	// slower than the producer, which leaves it some for the time in which the producer waits for replicas.
+	var acknowledged, taken atomic.Int64
 	repeat(func(c *client) error {
-		pushed += 2 // no request is sent twice
-		return c.askQueue("RPUSH", queueKey, pushed-1, pushed).Err()
+		pushed += 4 // no request is sent twice
+		err := c.askQueue("RPUSH", queueKey, pushed-3, pushed-2, pushed-1, pushed).Err()
+		if err == nil {
+			acknowledged.Add(4)
+		}
+		return err
 	})
 	repeat(func(c *client) error {
+		if taken.Load() >= acknowledged.Load() {
+			return nil
+		}
+		taken.Add(1)
+		time.Sleep(workTakes)
 		number, err := c.askQueue("LPOP", queueKey).Text()
 		if err == nil {
 			delivered[number]++
