@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	lockName = "a lock"
+	lockName, retriesName = "a lock", "retries"
 	// clientPause is the time between two steps of a client, and between two attempts.
 	clientPause = 20 * time.Millisecond
 	// impatience is the timeout of the client that retries. It is a little longer than a lease, and several fit into a stall.
@@ -25,7 +25,9 @@ const (
 )
 
 func startClients(t *testing.T, address string) map[string]application {
-	return map[string]application{lockName: startLock(t, address), "a cache": startCache(t, address), "retries": startRetries(t, address)}
+	return map[string]application{
+		lockName: startLock(t, address), "a cache": startCache(t, address), retriesName: startRetries(t, address),
+	}
 }
 
 // loops is an application that consists of goroutines.

@@ -32,6 +32,8 @@ const (
 	mostInFlight = 10
 	// libraryTimeout is the shortest default timeout of the libraries, in seconds. Sidekiq then sends its write again.
 	libraryTimeout = 5
+	// workerHangs is far longer than any fault.
+	workerHangs = 30 * time.Second
 	// queueRests is after how long without a job a queue counts as empty, although jobs are missing.
 	queueRests = 8 * time.Second
 )
@@ -70,7 +72,9 @@ type queue struct {
 	lines   rig.Output   // of all its processes
 	log     rig.Output   // their standard error
 	adding  *rig.Process // the producer
-	ended   atomic.Int64 // workers
+
+	ended, hung atomic.Int64 // workers
+	finishing   atomic.Bool
 }
 
 func startQueue(t *testing.T, name string, l library, address string) *queue {
@@ -110,11 +114,7 @@ func (q *queue) supervise(ctx context.Context) {
 			q.t.Errorf("start a worker of %s: %v", q.name, err)
 			return
 		}
-		select {
-		case <-process.Ended():
-			q.ended.Add(1)
-		case <-ctx.Done():
-		}
+		q.watch(ctx, process)
 		_ = syscall.Kill(-process.Cmd.Process.Pid, syscall.SIGKILL) // the group may be empty
 		_ = process.Wait()                                          // reports the signal
 		if ctx.Err() != nil {
@@ -123,9 +123,30 @@ func (q *queue) supervise(ctx context.Context) {
 	}
 }
 
+// watch returns when a worker has ended, or has run jobs and then none for workerHangs, as a liveness probe would notice.
+func (q *queue) watch(ctx context.Context, worker *rig.Process) {
+	jobs, probe := q.progress(), time.NewTicker(time.Second)
+	defer probe.Stop()
+	for lastJob := (time.Time{}); lastJob.IsZero() || time.Since(lastJob) < workerHangs; {
+		select {
+		case <-worker.Ended():
+			q.ended.Add(1)
+			return
+		case <-ctx.Done():
+			return
+		case <-probe.C:
+		}
+		if now := q.progress(); now > jobs || q.finishing.Load() {
+			jobs, lastJob = now, time.Now()
+		}
+	}
+	q.hung.Add(1)
+}
+
 func (q *queue) progress() int { return strings.Count(q.lines.String(), "ran ") }
 
 func (q *queue) finish() harm {
+	q.finishing.Store(true)
 	if err := os.WriteFile(filepath.Join(q.dir, "finish"), nil, 0o600); err != nil {
 		q.t.Error(err)
 	}
@@ -148,7 +169,7 @@ func (q *queue) finish() harm {
 		}
 		h.parked = min(parked, h.lost)
 	}
-	h.lost, h.ended = h.lost-h.parked, int(q.ended.Load())
+	h.lost, h.ended, h.hung = h.lost-h.parked, int(q.ended.Load()), int(q.hung.Load())
 	return h
 }
 

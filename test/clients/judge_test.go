@@ -69,6 +69,7 @@ type fault struct {
 	short        bool // CI plays it
 	isFailover   bool
 	movesPrimary bool // Celery then reconnects, and puts back the jobs that it has fetched ahead, even if they are about to run
+	stallsOften  bool // each stall may leave one more copy of a write whose client retries
 	stopsWriters bool // for longer than the server waits, if the mode needs a replica. An error may then end a worker
 }
 
@@ -77,7 +78,7 @@ var faults = []fault{
 	{name: "switchover", play: func(_ *testing.T, d deployment) { d.switchOver() }, short: true, movesPrimary: true},
 	{name: "update", play: updateAll, movesPrimary: true, stopsWriters: true},
 	{name: "slow-links", play: slowLinks},
-	{name: "slow-syncs", play: slowSyncs},
+	{name: "slow-syncs", play: slowSyncs, stallsOften: true},
 	{name: "crash", play: crashPrimary, isFailover: true},
 	{name: "partition", play: cutPrimaryOff, isFailover: true},
 }
@@ -90,6 +91,7 @@ type harm struct {
 	doubled int // further runs of jobs, or further copies of a write
 	misled  int // jobs that ran although the server had said that they were not executed
 	ended   int // workers
+	hung    int // workers that took no more jobs, and were restarted
 	wrong   int // locks that were held twice, or stale values in the cache
 
 	timedOut int // so many of doubled are explained by the client's own timeout
@@ -104,8 +106,10 @@ func (m mode) allows(f fault, app string, h harm) bool {
 		breaksLock := app == lockName && h.wrong > 0
 		return !m.keepsWrites || (!breaksLock && h.lost <= mostInFlight)
 	}
-	mayDouble, mayEnd := f.movesPrimary && app == "Celery", f.stopsWriters && m.keepsWrites
-	return h.lost+h.misled+h.wrong == 0 && (h.doubled <= h.timedOut || mayDouble) && (h.ended+h.parked == 0 || mayEnd)
+	celeryReconnects := f.movesPrimary && app == "Celery" // before Kombu 5.4, a worker sometimes hangs after any reconnect
+	mayDouble := h.doubled <= h.timedOut || celeryReconnects || (f.stallsOften && app == retriesName)
+	mayEnd := h.ended+h.hung+h.parked == 0 || (f.stopsWriters && m.keepsWrites) || (celeryReconnects && h.hung > 0)
+	return h.lost+h.misled+h.wrong == 0 && mayDouble && mayEnd
 }
 
 // An application runs from its start until finish.
@@ -207,7 +211,7 @@ func (r *harmReport) add(row string, h harm) {
 	sum := r.rows[row]
 	r.rows[row] = harm{
 		done: sum.done + h.done, lost: sum.lost + h.lost, parked: sum.parked + h.parked, doubled: sum.doubled + h.doubled,
-		misled: sum.misled + h.misled, ended: sum.ended + h.ended, wrong: sum.wrong + h.wrong,
+		misled: sum.misled + h.misled, ended: sum.ended + h.ended + h.hung, wrong: sum.wrong + h.wrong,
 	}
 }
 
@@ -215,7 +219,7 @@ func (r *harmReport) String() string {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	lines := []string{"fault/instances/mode\tapplication\tdone\tlost\tparked\tdoubled\t" +
-		"ran after a refusal\tworkers ended\theld twice or stale"}
+		"ran after a refusal\tworkers ended or hung\theld twice or stale"}
 	for _, row := range slices.Sorted(maps.Keys(r.rows)) {
 		h := r.rows[row]
 		lines = append(lines, fmt.Sprintf("%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d",
