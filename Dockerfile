@@ -33,6 +33,6 @@ COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=65532:65532 /data /data
 ENV PATH=/usr/local/bin
 USER 65532:65532
-WORKDIR /
+WORKDIR /data
 # The operator is the same image with the command lockstep-operator.
 ENTRYPOINT ["/usr/local/bin/lockstep-server"]

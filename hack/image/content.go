@@ -74,6 +74,9 @@ func (c content) configure(image v1.Image) (*v1.ConfigFile, error) {
 		Env:        []string{"PATH=/usr/local/bin"},
 		Labels:     map[string]string{},
 	}
+	if len(c.folders) > 0 { // the user can write nowhere else
+		file.Config.WorkingDir = c.folders[0]
+	}
 	if c.entrypoint != "" {
 		file.Config.Entrypoint = []string{c.entrypoint}
 	}

@@ -32,6 +32,8 @@ type Layout struct {
 	Log      aof.Where
 	// Follows says that the server gets what it lacks from a primary, or is elected only with the newest data.
 	Follows bool
+	// LogImplied says that the log is on by default. So nobody has said that it takes precedence over a snapshot.
+	LogImplied bool
 }
 
 // Discover works out the layout of a directory whose server's configuration is not at hand.

@@ -64,6 +64,64 @@ func (e evidence) standing() standing {
 	return older
 }
 
+// logLostItsEnd reports whether the snapshot is ahead only as after a power loss, which takes the unsynced end of a log.
+func (e evidence) logLostItsEnd() bool {
+	return !e.end.Closed && e.snapshot.Position.Known() && e.snapshot.Position.ID == e.end.History.ID
+}
+
+// supersedesLog reports whether the snapshot has all that the log has, or was made after the log's last write.
+func (e evidence) supersedesLog() bool {
+	at, history := e.snapshot.Position, e.end.History
+	switch {
+	case at.Known() && at.ID == history.ID:
+		return at.Offset >= e.end.Offset
+	case at.Known() && at.ID == history.Second:
+		return at.Offset == e.end.Offset // a start has only renamed the history
+	case e.end.Written.IsZero():
+		return !e.saved.Before(e.logged)
+	}
+	return e.snapshot.Created.Add(time.Second).After(e.end.Written) // Created is rounded down
+}
+
+// passOverLog judges the log beside the snapshot that a server with appendonly no is about to load. path is a file of that log.
+func (l Layout) passOverLog(path string) error {
+	superseded, err := l.logIsSuperseded(path)
+	if superseded {
+		return nil
+	}
+	const advice = "set appendonly yes to load it, or move it away to begin with the snapshot"
+	if err != nil {
+		return fmt.Errorf("the append-only file %s cannot be compared with the snapshot %s (%w): %s", path, l.Snapshot, err, advice)
+	}
+	return fmt.Errorf("the append-only file %s may have data that the snapshot %s lacks, and appendonly is no: %s",
+		path, l.Snapshot, advice)
+}
+
+func (l Layout) logIsSuperseded(path string) (bool, error) {
+	if path == l.singlePath() { // Redis before 7 notes neither offsets nor times
+		saved, err := os.Stat(l.Snapshot)
+		if err != nil {
+			return false, err
+		}
+		logged, err := os.Stat(path)
+		return err == nil && !saved.ModTime().Before(logged.ModTime()), err
+	}
+	log, err := l.Log.Find()
+	if err != nil {
+		return false, err
+	}
+	base, err := VerifyBase(log)
+	if err != nil {
+		return false, err
+	}
+	end, err := log.Replay(base.Bytes, func(aof.Piece) error { return nil })
+	if err != nil {
+		return false, err
+	}
+	e, err := l.gather(log, end)
+	return err == nil && e.supersedesLog(), err
+}
+
 // PassedOver describes a snapshot that is not loaded, because there is a log.
 type PassedOver struct {
 	Warning string // "": there is none, or the log has all of it
@@ -88,6 +146,10 @@ func (l Layout) PassOverSnapshot(log *aof.Stored, end aof.End) (PassedOver, erro
 		return PassedOver{Warning: ignored + ". " + instead}, nil
 	case s == newer && !l.Follows:
 		return PassedOver{}, fmt.Errorf("the snapshot %s has data that the append-only file in %s lacks, as after running with appendonly no or restoring a backup: move away the one that is not to be loaded", l.Snapshot, log.Dir)
+	case l.LogImplied && !l.Follows && !e.logLostItsEnd():
+		return PassedOver{}, fmt.Errorf("the snapshot %s may have data that the append-only file in %s lacks, "+
+			"as after restoring a backup: move away the one that is not to be loaded, "+
+			"or set appendonly yes to load the append-only file", l.Snapshot, log.Dir)
 	}
 	return PassedOver{Warning: ignored + ", but it may have data that the log lacks. " + instead, AtRisk: !l.Follows}, nil
 }

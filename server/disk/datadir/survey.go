@@ -66,15 +66,25 @@ func (l Layout) OpenLog() (Survey, error) {
 	return l.Survey()
 }
 
-// SnapshotOnly judges a start with appendonly no. With a log and no snapshot the data would seem to be gone.
+// SnapshotOnly judges a start with appendonly no. A primary does not start beside a log that may have newer data.
 func (l Layout) SnapshotOnly() (warning string, err error) {
 	switch path, err := l.loggedData(); {
+	case err != nil && !l.Follows:
+		return "", fmt.Errorf("an append-only file is there and may have the newest data, but appendonly is no: "+
+			"repair it, or move it away: %w", err)
 	case err != nil:
 		return fmt.Sprintf("An append-only file is there, and is not loaded since appendonly is no: %v", err), nil
 	case path == "":
 		return l.withoutLog()
 	case exists(l.Snapshot):
-		return fmt.Sprintf("The append-only file %s is not loaded, since appendonly is no; %s is. If the append-only file is the newer one, stop this server and start it with appendonly yes; otherwise remove it", path, l.Snapshot), nil
+		if !l.Follows {
+			err = l.passOverLog(path)
+		}
+		if err != nil {
+			return "", err
+		}
+		return fmt.Sprintf("The append-only file %s is not loaded, since appendonly is no; %s is. Remove it unless it is needed",
+			path, l.Snapshot), nil
 	default:
 		return "", fmt.Errorf("the data is in the append-only file %s, and appendonly is no: set it to yes, or move the file away to begin without data", path)
 	}

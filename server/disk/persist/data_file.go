@@ -3,13 +3,13 @@ package persist
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
-	"slices"
+	"syscall"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/disk/durable"
 	"github.com/lockstep-db/lockstep/server/net/reactor"
-	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication/link"
 	"github.com/lockstep-db/lockstep/server/replication/role"
 )
@@ -51,12 +51,15 @@ func (d *DataFile) Path() string {
 }
 
 // Own locks the data file before anything reads it, and waits for a server that is about
-// to end. A server with save rules of its own does not start without the lock. One with only the
-// default rules does start, like a second redis-server in the same directory, but it does not
-// write the file.
+// to end. A server with save rules does not start unless it can write the file. One without them
+// does start, like a second redis-server in the same directory, but it does not write the file.
 func (d *DataFile) Own() error {
-	rules := d.host.Config().Save
-	hasOwnRules := len(rules) > 0 && !slices.Equal(rules, config.Default().Save)
+	hasRules := len(d.host.Config().Save) > 0
+	if hasRules && !d.host.Config().Managed {
+		if err := d.checkWritable(); err != nil {
+			return err
+		}
+	}
 	wait := lockWait
 	if d.host.Config().Managed {
 		wait = lockWaitManaged
@@ -75,13 +78,30 @@ func (d *DataFile) Own() error {
 				d.log.Warningf("Waiting up to %v for the data file: %v", wait, err)
 			}
 			time.Sleep(lockPause)
-		case d.host.Config().Managed || hasOwnRules:
+		case d.host.Config().Managed:
 			return fmt.Errorf("%w; end that server, or give this one another dir or dbfilename", err)
+		case hasRules:
+			return fmt.Errorf("%w; end that server, give this one another dir or dbfilename, or %s", err, keepNothing)
 		default:
 			d.log.Warningf("What this server holds is not saved while the other one runs; another dir or dbfilename changes that: %v", err)
 			return nil
 		}
 	}
+}
+
+const keepNothing = `start with --save "" to keep nothing`
+
+// checkWritable fails if no save can ever succeed. A volume that is only full may get room, and its data can be read meanwhile.
+func (d *DataFile) checkWritable() error {
+	file, err := durable.Create(d.Path(), durable.FileMode)
+	if err == nil {
+		file.Discard()
+	}
+	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
+		return fmt.Errorf("no data can be kept in %s (%w); set dir to a directory that this user may write, or %s",
+			d.host.Config().Dir, errors.Unwrap(err), keepNothing)
+	}
+	return nil
 }
 
 // lockNow locks the configured data file before the server runs. It fails only when another server
@@ -153,7 +173,7 @@ func (d *DataFile) Tick() {
 // and when it shuts down. An instance of a cluster does, unless it has a log on disk instead.
 func (d *DataFile) SavesByItself() bool {
 	c := d.host.Config()
-	return (c.Managed && !c.AppendOnly) || (len(c.Save) > 0 && d.MayWrite() == nil)
+	return (c.Managed && !c.AppendOnly) || len(c.Save) > 0
 }
 
 // keepsSyncFiles reports whether a snapshot that replication needed becomes the data

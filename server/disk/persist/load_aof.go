@@ -128,7 +128,8 @@ func (l *Loader) loadSnapshotOfLog(file *os.File, found *aof.Stored, already boo
 // Layout is where this server keeps its data.
 func (l *Loader) Layout() datadir.Layout {
 	c := l.host.Config()
-	return datadir.Layout{Dir: c.Dir, Snapshot: l.file.Path(), Log: l.aof.Where(), Follows: c.Managed || c.ReplicaOf != nil}
+	return datadir.Layout{Dir: c.Dir, Snapshot: l.file.Path(), Log: l.aof.Where(), Follows: c.Managed || c.ReplicaOf != nil,
+		LogImplied: c.AppendOnlyImplied}
 }
 
 // Heed logs a warning of package datadir, and returns its error. Any goroutine may call it.

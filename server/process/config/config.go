@@ -155,6 +155,7 @@ type Config struct {
 	RDBDelSyncFiles         bool
 	RDBSaveIncrementalFsync bool
 	AppendOnly              bool   // the replication log is kept on disk
+	AppendOnlyImplied       bool   // it was on at the start, although no line says so
 	AppendFsync             string // when it is synced: always, everysec, no
 	AppendDirName           string // the directory of its files, below Dir
 	AppendFilename          string // the beginning of their names

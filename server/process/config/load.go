@@ -3,6 +3,7 @@ package config
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -109,6 +110,7 @@ type loader struct {
 	config    *Config
 	stdin     io.Reader
 	seen      map[string]bool // repeated directives that a source has given already
+	given     map[string]bool // all directives that have a line
 	afterFile bool            // the configuration file, if there is one, has been read
 
 	sourceName string            // the file that is being read; "": the command line
@@ -120,7 +122,7 @@ type loader struct {
 // come after the file. "-" may also stand at the end. The error is a *LineError when a
 // line is at fault.
 func Load(args []string, stdin io.Reader) (*Config, error) {
-	l := &loader{config: Default(), stdin: stdin, seen: map[string]bool{}, nameLists: map[string]string{}}
+	l := &loader{config: Default(), stdin: stdin, seen: map[string]bool{}, given: map[string]bool{}, nameLists: map[string]string{}}
 	if len(args) > 0 && !strings.HasPrefix(args[0], "--") {
 		if err := l.source(args[0]); err != nil {
 			return nil, notAnOption(args[0], err)
@@ -140,7 +142,7 @@ func Load(args []string, stdin io.Reader) (*Config, error) {
 		}
 		l.placed("of the command line", i+1, 0)
 	}
-	return l.config, l.config.check()
+	return l.config, cmp.Or(l.config.check(), l.imply())
 }
 
 // check finds values that contradict each other.
@@ -356,6 +358,7 @@ func (l *loader) words(w []string, depth int) error {
 	if d == nil {
 		return errUnknown
 	}
+	l.given[d.name] = true
 	if depth > 0 {
 		defer l.config.noteIncluded(d)
 	}

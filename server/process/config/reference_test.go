@@ -61,6 +61,8 @@ func referenceRow(d directive, note string) string {
 	}
 	if d.name == "dir" {
 		value = "the working directory"
+	} else if d.name == "appendonly" {
+		value = "`yes`, unless `save` is empty"
 	} else if spelt := d.get(Default()); spelt != "" {
 		value = "`" + spelt + "`"
 	}

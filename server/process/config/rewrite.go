@@ -65,6 +65,8 @@ func (c *Config) rewritten(old string) string {
 		}
 	}
 	defaults := Default()
+	// With another dbfilename, an AOF that no line asks for would be looked for in another directory: see imply.
+	defaults.AppendOnly = c.impliesAppendOnly() && (!c.AppendOnly || c.DBFilename == defaults.DBFilename)
 	for i := range directives {
 		d := &directives[i]
 		// The next start may come from another directory, and would find no data there.

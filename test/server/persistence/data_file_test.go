@@ -40,7 +40,7 @@ func TestTheStartRemovesOnlyLeftovers(t *testing.T) {
 // TestTwoServersDoNotShareADataFile: the one that saved last replaced the other's data.
 func TestTwoServersDoNotShareADataFile(t *testing.T) {
 	dir := t.TempDir()
-	rules := []string{"--dir", dir, "--save", "3600 1"}
+	rules := []string{"--dir", dir, "--save", "3600 1", "--appendonly", "no"}
 	first := servertest.Start(t, rules...)
 	err := servertest.TryStart(t, rules...)
 	if err == nil || !strings.Contains(err.Error(), "dump.rdb belongs to a server that is running: process ") ||
@@ -92,21 +92,6 @@ func TestAServerThatDoesNotSaveMayShareADirectory(t *testing.T) {
 	}
 	first.Stop(t)
 	c.Must("OK", "SAVE")
-}
-
-// TestASecondServerInTheSameDirectoryStarts: as people try replication out. It serves, and
-// leaves the file to the first one, also when it ends.
-func TestASecondServerInTheSameDirectoryStarts(t *testing.T) {
-	dir := t.TempDir()
-	rules := []string{"--dir", dir, "--save", "3600 1 300 100 60 10000"} // the defaults
-	first := servertest.Start(t, rules...)
-	first.Client(t).Must("OK", "SET", "k", "first")
-	first.Client(t).Must("OK", "SAVE")
-	second := servertest.Start(t, rules...)
-	second.Client(t).Must("OK", "SET", "k", "second")
-	second.Stop(t)
-	first.Stop(t)
-	servertest.Start(t, rules...).Client(t).Must("first", "GET", "k")
 }
 
 // TestASnapshotReplacesOnlySnapshots: CONFIG SET dbfilename and SAVE overwrote any file
@@ -263,6 +248,10 @@ func TestFlushallAsksForNoSaveToAnothersFile(t *testing.T) {
 	replica := servertest.Start(t, "--replicaof", fmt.Sprint("127.0.0.1 ", second.Port))
 	replica.Client(t).AwaitInfo("replication", "master_link_status", "up") // a save that is due goes first
 	c.Must("OK", "SET", "k", "v")
+	if reply, refused := c.Do("SHUTDOWN").(error); !refused {
+		t.Fatalf("a server that cannot save answers SHUTDOWN with %v", reply)
+	}
+	c.Must("OK", "CONFIG", "SET", "save", "") // otherwise it does not stop
 }
 
 // TestAServerReturnsToTheFileOfItsOwnSave: it took the lock of that save for another server's.

@@ -1,0 +1,147 @@
+package persistence_test
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
+)
+
+// These tests run the program with no directives but its address, which the rig's servers never do.
+
+func plainCommand(ctx context.Context, t *testing.T, dir string, port int, directives ...string) *exec.Cmd {
+	address := []string{"--port", strconv.Itoa(port), "--bind", "127.0.0.1"}
+	cmd := exec.CommandContext(ctx, rig.Program(t, "lockstep-server"), append(address, directives...)...)
+	cmd.Dir = dir
+	return cmd
+}
+
+func startPlain(t *testing.T, dir string, directives ...string) (rig.Server, *servertest.Client) {
+	t.Helper()
+	s := rig.StartOnFreePort(t, func(port int) *exec.Cmd { return plainCommand(context.Background(), t, dir, port, directives...) })
+	return s, servertest.Dial(t, s.Addr())
+}
+
+func mustNotStart(t *testing.T, dir, says string, directives ...string) {
+	t.Helper()
+	mustNotStartAs(t, nil, dir, says, directives...)
+}
+
+func mustNotStartAs(t *testing.T, user *syscall.Credential, dir, says string, directives ...string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), rig.Deadline)
+	defer cancel()
+	cmd := plainCommand(ctx, t, dir, rig.FreePort(t), directives...)
+	if user != nil { // who cannot reach the program by its path
+		program, err := os.Open(cmd.Path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = program.Close() }()
+		cmd.Path, cmd.ExtraFiles, cmd.SysProcAttr = "/proc/self/fd/3", []*os.File{program}, &syscall.SysProcAttr{Credential: user}
+	}
+	if out, err := cmd.CombinedOutput(); err == nil || ctx.Err() != nil || !strings.Contains(string(out), says) {
+		t.Fatalf("the server has ended with %v, want a refusal that says %q:\n%s", err, says, out)
+	}
+}
+
+func increment(c *servertest.Client, times int) {
+	for range times {
+		c.Do("INCR", "n")
+	}
+}
+
+func TestAServerWithoutFlagsKeepsWhatItAcknowledges(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for run := range 4 {
+		s, c := startPlain(t, dir)
+		c.Must(strconv.Itoa(run*100), "INCRBY", "n", "0")
+		if run == 1 {
+			c.Must("OK", "SAVE") // it is older than the AOF from now on
+		}
+		increment(c, 100)
+		s.Kill()
+	}
+}
+
+func TestAServerThatCannotKeepItsDataDoesNotStart(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	startPlain(t, dir)
+	mustNotStart(t, dir, `--save ""`)
+	mustNotStart(t, dir, `--save ""`, "--appendonly", "no")
+
+	var user *syscall.Credential
+	if os.Getuid() == 0 {
+		user = &syscall.Credential{Uid: 65532, Gid: 65532} // as in the image
+	}
+	mustNotStartAs(t, user, "/", "no data can be kept in /")
+	mustNotStartAs(t, user, "/", "no data can be kept in /", "--appendonly", "no")
+}
+
+func TestAnAOFThatMayBeNewerIsNotPassedOver(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	s, c := startPlain(t, dir, "--appendonly", "yes")
+	increment(c, 10)
+	c.Must("OK", "SAVE")
+	increment(c, 90)
+	s.Kill()
+	mustNotStart(t, dir, "set appendonly yes", "--appendonly", "no")
+	mustNotStart(t, dir, "set appendonly yes", "--save", "")
+	s, c = startPlain(t, dir)
+	c.Must("100", "GET", "n")
+
+	t.Log("after an orderly end the snapshot has everything, and so have those of later runs")
+	for run := range 2 {
+		s.Stop(t)
+		s, c = startPlain(t, dir, "--appendonly", "no")
+		c.Must(strconv.Itoa(101+run), "INCR", "n")
+	}
+	s.Stop(t)
+	mustNotStart(t, dir, "move away the one that is not to be loaded")
+}
+
+func TestABackupThatWasPutBesideAnUnaskedAOFIsNotPassedOver(t *testing.T) {
+	t.Parallel()
+	dir, other := t.TempDir(), t.TempDir()
+	for i, where := range []string{other, dir} {
+		s, c := startPlain(t, where)
+		increment(c, 1+i)
+		s.Stop(t)
+	}
+	if err := os.Rename(filepath.Join(other, "dump.rdb"), filepath.Join(dir, "dump.rdb")); err != nil {
+		t.Fatal(err)
+	}
+	mustNotStart(t, dir, "move away the one that is not to be loaded")
+	if err := os.RemoveAll(filepath.Join(dir, "appendonlydir")); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 { // the AOF begins with the snapshot
+		s, c := startPlain(t, dir)
+		c.Must("1", "GET", "n")
+		s.Kill()
+	}
+}
+
+func TestServersThatDifferOnlyInDbfilenameKeepTheirOwnData(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for run, directives := range [][]string{nil, nil, {"--appendonly", "yes"}} {
+		for i, name := range []string{"a.rdb", "b.rdb"} {
+			s, c := startPlain(t, dir, append(directives, "--dbfilename", name)...)
+			c.Must(strconv.Itoa((run+1)*(i+1)), "INCRBY", "n", strconv.Itoa(i+1))
+			s.Kill()
+		}
+	}
+	startPlain(t, dir)
+	mustNotStart(t, dir, "appenddirname appendonlydir-c.rdb", "--dbfilename", "c.rdb")
+}
