@@ -1,6 +1,7 @@
 package servertest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -41,7 +43,8 @@ type Instance struct {
 
 // Start runs the server in this process. Directives are arguments as the binary
 // takes them: "--requirepass", "secret"; the first may be the path of a
-// configuration file. Save rules are off unless given.
+// configuration file. Save rules are off, and the AOF may buffer in shared
+// memory, unless the directives say otherwise.
 func Start(t testing.TB, directives ...string) *Instance {
 	t.Helper()
 	return StartOn(t, nil, directives...)
@@ -123,8 +126,8 @@ const memoryVariable = "LOCKSTEP_SERVERTEST_MEMORY"
 
 func load(args []string, stdin io.Reader) (*config.Config, error) {
 	cfg, err := config.Load(args, stdin)
-	if dir := os.Getenv(memoryVariable); err == nil && dir != "" && cfg.SharedMemory == config.Default().SharedMemory {
-		cfg.SharedMemory = dir
+	if err == nil && cfg.SharedMemory == config.SharedMemoryAuto && !slices.Contains(args, "--lockstep-shared-memory") {
+		cfg.SharedMemory = cmp.Or(os.Getenv(memoryVariable), cfg.SharedMemoryDir())
 	}
 	return cfg, err
 }

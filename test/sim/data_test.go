@@ -66,6 +66,7 @@ var defaults = config.Default()
 
 func settings(appendOnly bool, fsync string) config.Config {
 	c := *defaults
+	c.SharedMemory = "/dev/shm" // by name, which is the worse case: a primary buffers also without replicas
 	c.Managed, c.ReplDisklessSyncDelay, c.ReplBacklogSize, c.AppendOnly, c.AppendFsync = true, 0, 1<<20, appendOnly, fsync
 	return c
 }

@@ -54,7 +54,7 @@ func Fill(dir, source string, until time.Time, owner string) (done string, err e
 	if err != nil {
 		return "", err
 	}
-	layout.Log.Memory = aof.SharedMemory{Dir: config.Default().SharedMemory}
+	layout.Log.Memory = aof.SharedMemory{Dir: config.Default().SharedMemoryDir()}
 	datadir.Steadily(layout.Log, func() bool {
 		done, err = fromDirectory(dir, layout, until, owner)
 		return err == nil

@@ -209,7 +209,7 @@ type Config struct {
 	ReplCompression string // lockstep-repl-compression: auto, yes or no
 	FlushRetention  int    // lockstep-flush-retention, seconds
 	DiskBacklogSize int64  // lockstep-disk-backlog-size, bytes of the log that stay for replicas
-	SharedMemory    string // lockstep-shared-memory, where a tmpfs is mounted; empty: the log's clients wait for its file
+	SharedMemory    string // lockstep-shared-memory: SharedMemoryAuto, where a tmpfs is mounted, or empty for none
 	HTTPPort        int    // lockstep-http-port; -1: 8080 when managed, off otherwise
 	RedisVersion    string // lockstep-redis-version, which clients are told
 

@@ -39,3 +39,14 @@ func (c *Config) dirHas(name string) bool {
 	_, err := os.Lstat(filepath.Join(c.Dir, name))
 	return err == nil
 }
+
+// SharedMemoryAuto has writes wait in the machine's shared memory only while another instance gets them too.
+const SharedMemoryAuto = "auto"
+
+// SharedMemoryDir is where the AOF has its buffer, and looks for that of a killed process; empty: nowhere.
+func (c *Config) SharedMemoryDir() string {
+	if c.SharedMemory == SharedMemoryAuto {
+		return "/dev/shm"
+	}
+	return c.SharedMemory
+}

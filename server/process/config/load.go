@@ -93,7 +93,8 @@ func Default() *Config {
 		ReplicaServeStaleData:   true, ReplicaReadOnly: true, ReplicaIgnoreMaxmemory: true, ReplicaPriority: 100, ReplicaAnnounced: true,
 		ReplDisklessSync: true, ReplDisklessSyncDelay: 5, ReplDisklessLoad: "disabled", ReplPingReplicaPeriod: 10, ReplTimeout: 60,
 		PropagationErrorBehavior: "ignore", ReplBacklogSize: 1 << 20, ReplBacklogTTL: 3600, MinReplicasMaxLag: 10,
-		APIPort: instance.DefaultPort, HTTPPort: httpPortDefault, SharedMemory: "/dev/shm", SentinelName: "mymaster", RedisVersion: redisVersion,
+		APIPort: instance.DefaultPort, HTTPPort: httpPortDefault, SharedMemory: SharedMemoryAuto,
+		SentinelName: "mymaster", RedisVersion: redisVersion,
 	}
 }
 

@@ -48,6 +48,7 @@
 //	lag.go         how far the replicas are behind. write_times.go: when writes were made
 //	log.go         the AOF's states and its queue. log_progress.go: the third condition for a reply
 //	log_base.go    AOF rewrites. log_claim.go: what the next process may expect of the AOF
+//	only_copy.go   when a reply waits for the AOF's file, because no other instance gets the write
 //	slot.go        which snapshot may run
 //	admission.go   backpressure and refusals. held_back.go: how long writers wait for replicas
 //	transition.go  the one function that changes a role

@@ -98,8 +98,10 @@ type logState struct {
 	inherited   int64 // how many of the queued bytes may be from before the last promotion: see inheritQueue
 	keepSyncing bool  // appendfsync no counts as everysec: see KeepSyncing
 
-	watching      bool       // Log.Await was called, and LogMoved has not run since
-	flushTimer    link.Timer // writes the bytes in shared memory to the file
+	watching   bool       // Log.Await was called, and LogMoved has not run since
+	flushTimer link.Timer // writes the bytes in shared memory to the file
+	onlyCopy   bool       // fileIsOnlyCopy, as of the last applyBuffering
+
 	slowDiskTimer link.Timer // runs LogMoved after DiskPatience, even if the disk reports nothing
 
 	base  base  // the AOF rewrite
@@ -150,9 +152,11 @@ func (c *Core) SetStopping(on bool) {
 // applyBuffering tells the Log whether a write in shared memory counts as written. Shared memory is lost with the pod,
 // so it does not count during a shutdown, when the pod may soon be gone. Nor does shared memory count in quorum mode: there the
 // AOF must have every acknowledged write even after the loss of the pod, or an election would have to ask a person.
+// Nor does it count where no other instance gets the write: see fileIsOnlyCopy.
 func (c *Core) applyBuffering() {
 	if c.log.queue != nil {
-		c.log.queue.SetBuffered(!c.Quorum() && !c.stopping)
+		c.log.onlyCopy = c.fileIsOnlyCopy()
+		c.log.queue.SetBuffered(!c.Quorum() && !c.stopping && !c.log.onlyCopy)
 	}
 }
 

@@ -62,7 +62,7 @@ func (c *Core) logAllows(t Ticket) bool {
 	}
 	if l.state == LogRebasing {
 		// Only the replies that would wait for a slow disk wait for the new base.
-		return c.SyncPolicy() != aof.Always && !c.Quorum()
+		return c.SyncPolicy() != aof.Always && !c.Quorum() && !l.onlyCopy
 	}
 	return l.state != LogLive
 }
@@ -124,9 +124,9 @@ func (c *Core) poll() aof.Progress {
 	switch {
 	case c.SyncPolicy() == aof.Always:
 		c.raiseSafe(p.Synced)
-	case c.Quorum(), p.Err != nil:
-		// Replies wait for the disk however slow it is. In quorum mode an election may rely on the AOF, and a failing
-		// disk may never get the write.
+	case c.Quorum(), l.onlyCopy, p.Err != nil:
+		// Replies wait for the disk however slow it is. In quorum mode an election may rely on the AOF, no other instance
+		// may have the write, and a failing disk may never get the write.
 		c.raiseSafe(p.Written)
 	default:
 		if answered := min(l.written, c.tickets.offset(l.lastChange)); answered > p.Written {
@@ -148,6 +148,7 @@ func (c *Core) raiseSafe(offset int64) {
 // Log, because a disk that hangs reports nothing. The result's Err is why writes are refused.
 func (c *Core) PollLog() aof.Progress {
 	c.ApplySyncPolicy()
+	c.followCopies()
 	return c.poll()
 }
 

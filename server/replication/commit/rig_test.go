@@ -190,6 +190,7 @@ var observations = map[string]func(*rig) any{
 
 func newRig(t *testing.T, managed bool) *rig {
 	r, settings := &rig{t: t}, config.Default()
+	settings.SharedMemory = "/dev/shm" // by name, so that the model buffers also without replicas
 	if settings.Managed = managed; managed {
 		r.ledger = role.NewLedger(role.State{InstanceID: strings.Repeat("a", 40)}, &r.epochFile)
 	}

@@ -2,6 +2,7 @@ package persistence_test
 
 import (
 	"fmt"
+	"path/filepath"
 	"strconv"
 	"syscall"
 	"testing"
@@ -125,7 +126,7 @@ func TestAFullCopyEndsWhatAClientsOffsetMeant(t *testing.T) {
 // When the disk then failed, all further replies to that client waited for the same write.
 func TestWhoWasAnsweredCanReadWhileTheDiskFails(t *testing.T) {
 	disk := &servertest.Disk{}
-	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--lockstep-shared-memory", "")
+	i := servertest.StartOn(t, disk, "--appendonly", "yes", "--lockstep-shared-memory", filepath.Join(t.TempDir(), "absent"))
 	c := i.Client(t)
 	release := disk.Hang("write")
 	defer release()

@@ -2,6 +2,7 @@ package persistence_test
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,7 +10,9 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
+	"github.com/lockstep-db/lockstep/server/replication/commit"
 	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/rig"
 )
@@ -144,4 +147,35 @@ func TestServersThatDifferOnlyInDbfilenameKeepTheirOwnData(t *testing.T) {
 	}
 	startPlain(t, dir)
 	mustNotStart(t, dir, "appenddirname appendonlydir-c.rdb", "--dbfilename", "c.rdb")
+}
+
+func TestAKilledContainerLosesNothingWithItsSharedMemory(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for run := range 3 {
+		s, c := startPlain(t, dir)
+		increment(c, 300)
+		s.Kill()
+		s, c = startPlain(t, dir, "--lockstep-shared-memory", t.TempDir())
+		c.Must(strconv.Itoa((run+1)*300), "GET", "n")
+		s.Kill()
+	}
+}
+
+func TestTheOnlyCopyIsInTheFileBeforeTheReplyHoweverSlowTheDiskIs(t *testing.T) {
+	t.Parallel()
+	disk := &servertest.Disk{}
+	c := servertest.StartOn(t, disk, "--appendonly", "yes", "--lockstep-shared-memory", "auto").Client(t)
+	c.Must("1", "INCR", "n")
+	release := disk.Hang("write")
+	defer release()
+	c.Send("INCR", "n")
+	_ = c.Conn().SetReadDeadline(time.Now().Add(10 * commit.DiskPatience))
+	if n, err := c.Conn().Read(make([]byte, 1)); n > 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Fatalf("the reply has come while the disk hangs (%v)", err)
+	}
+	release()
+	if reply := c.Receive(); reply != int64(2) {
+		t.Errorf("the reply is %v", reply)
+	}
 }

@@ -34,7 +34,7 @@ func contractHost(t *testing.T) *model.Host { return hostIn(t, t.TempDir(), "alw
 
 func hostIn(t *testing.T, dir, appendFsync string) *model.Host {
 	c := config.Default()
-	c.Dir, c.AppendOnly, c.AppendFsync = dir, true, appendFsync
+	c.Dir, c.AppendOnly, c.AppendFsync, c.SharedMemory = dir, true, appendFsync, c.SharedMemoryDir()
 	h := model.NewHost(c, nil)
 	t.Cleanup(h.Core.Node().Close)
 	return h

@@ -110,8 +110,8 @@ func New(o Options) *Log {
 func (l *Log) Where() aof.Where {
 	c := l.host.Config()
 	where := aof.Where{FS: l.o.FS, Dir: filepath.Join(c.Dir, c.AppendDirName), Name: c.AppendFilename, Sole: c.Managed}
-	if c.SharedMemory != "" {
-		where.Memory = aof.SharedMemory{Dir: c.SharedMemory}
+	if dir := c.SharedMemoryDir(); dir != "" {
+		where.Memory = aof.SharedMemory{Dir: dir}
 	}
 	return where
 }
