@@ -31,6 +31,9 @@ const readsLike = "9.0.0"
 // know.
 const ReadsAllDialects = "lockstep-dialects"
 
+// DropsFieldTTLs is the capability by which an export asks for a file that Redis 7.0 loads, whatever becomes of field TTLs.
+const DropsFieldTTLs = "lockstep-no-field-ttls"
+
 // maxLine bounds how much of an endless reply is kept.
 const maxLine = 64 << 10
 

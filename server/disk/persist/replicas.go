@@ -39,7 +39,7 @@ func (s *Saver) BeginFileForReplicas(dialect rdb.Dialect) error {
 	if s.node.Incomplete() {
 		return ErrIncomplete
 	}
-	keep := s.file.keepsSyncFiles() && dialect == rdb.Common // every server can load Common
+	keep := s.file.keepsSyncFiles() && dialect == s.node.FileDialect()
 	var done func(error)
 	if keep {
 		s.begin()

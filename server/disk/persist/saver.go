@@ -129,7 +129,7 @@ func (s *Saver) saveInBackground(done func(error)) error {
 	if err := s.maySave(); err != nil {
 		return err
 	}
-	sn, err := s.snapshotToDisk(commit.ForSave, true, rdb.Common, done)
+	sn, err := s.snapshotToDisk(commit.ForSave, true, s.node.FileDialect(), done)
 	if err == nil {
 		s.node.SnapshotBegan(&sn.offer)
 	}
@@ -256,7 +256,7 @@ func (s *Saver) CutToFile(purpose commit.Purpose, to snapshot.FileOptions, done 
 		}
 	}
 	file := s.host.SnapshotOwner().Create(to)
-	sn, err := s.beginSnapshot(purpose, file, rdb.Common, func(err error) {
+	sn, err := s.beginSnapshot(purpose, file, s.node.FileDialect(), func(err error) {
 		if err != nil {
 			done(0, err)
 			return

@@ -11,7 +11,7 @@ const (
 	// Common is for every server from Redis 7.0 on. It has no times of fields; a writer
 	// that wants to keep them adds auxiliary fields.
 	Common Dialect = iota
-	// ForRedis is for Redis from 8.0 on.
+	// ForRedis is for Redis from 7.4 on.
 	ForRedis
 	// ForValkey is for Valkey from 9.0 on.
 	ForValkey

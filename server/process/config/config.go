@@ -207,6 +207,7 @@ type Config struct {
 	TLSPlaintext    bool   // lockstep-tls-plaintext
 	StreamClock     string // lockstep-stream-clock: auto, yes or no
 	ReplCompression string // lockstep-repl-compression: auto, yes or no
+	FieldTTLFormat  string // lockstep-field-ttl-format: whose types files use for hashes with field TTLs
 	FlushRetention  int    // lockstep-flush-retention, seconds
 	DiskBacklogSize int64  // lockstep-disk-backlog-size, bytes of the log that stay for replicas
 	SharedMemory    string // lockstep-shared-memory: SharedMemoryAuto, where a tmpfs is mounted, or empty for none

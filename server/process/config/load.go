@@ -73,7 +73,7 @@ func Default() *Config {
 		EnableDebugCommand: "no", EnableModuleCommand: "no", EnableProtectedConfs: "no",
 		Supervised: "no", Hz: 10, DynamicHz: true, Databases: 16, LogLevel: "notice", LogFormat: "text",
 		HideUserData: true, CrashLogEnabled: true, CrashMemcheckEnabled: true, ShutdownTimeout: 10,
-		StreamClock: "auto", ReplCompression: "auto", FlushRetention: 3600,
+		StreamClock: "auto", ReplCompression: "auto", FlushRetention: 3600, FieldTTLFormat: "redis",
 		ShutdownOnSigterm: []string{"default"}, ShutdownOnSigint: []string{"default"},
 		BusyReplyThreshold: 5000, SlowlogLogSlowerThan: 10000, SlowlogMaxLen: 128, SlowlogEntryMaxArgc: 32, SlowlogEntryMaxStringLen: 128,
 		CommandlogRequestLargerThan: 1 << 20, CommandlogLargeRequestMaxLen: 128, CommandlogReplyLargerThan: 1 << 20, CommandlogLargeReplyMaxLen: 128,

@@ -209,6 +209,7 @@ func ownDirectives() []directive {
 		text("lockstep-sentinel-primary-host", "", func(c *Config) *string { return &c.SentinelPrimaryHost }, immutable),
 		integer("lockstep-sentinel-primary-port", "", func(c *Config) *int { return &c.SentinelPrimaryPort }, 0, 65535, immutable),
 		text("lockstep-shared-memory", "", func(c *Config) *string { return &c.SharedMemory }, immutable),
+		enum("lockstep-field-ttl-format", "", func(c *Config) *string { return &c.FieldTTLFormat }, 0, "redis", "valkey", "none"),
 		enum("lockstep-stream-clock", "", func(c *Config) *string { return &c.StreamClock }, immutable, "auto", "yes", "no"),
 		enum("lockstep-repl-compression", "", func(c *Config) *string { return &c.ReplCompression }, 0, "auto", "yes", "no"),
 		integer("lockstep-flush-retention", "", func(c *Config) *int { return &c.FlushRetention }, 0, maxInt32, 0),

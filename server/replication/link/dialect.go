@@ -20,6 +20,7 @@ const (
 	timesAsRedis                       // Redis from 8.0 on
 	timesAsValkey                      // Valkey from 9.0 on
 	timesInAnyManner                   // this server
+	timesUnwanted                      // an export that does without them
 )
 
 // learnCapability handles REPLCONF capa. Redis does not send its version, but only Redis
@@ -34,6 +35,8 @@ func (f *Feed) learnCapability(name string) {
 		f.fieldTimes = timesAsRedis
 	case replication.ReadsAllDialects:
 		f.fieldTimes = timesInAnyManner
+	case replication.DropsFieldTTLs:
+		f.fieldTimes = timesUnwanted
 	}
 }
 
@@ -47,13 +50,28 @@ func (f *Feed) learnVersion(version string) {
 
 // dialect is the one in which the replica gets the most data.
 func (f *Feed) dialect() rdb.Dialect {
-	switch f.fieldTimes {
-	case timesAsRedis:
+	isExport := f.rdbOnly || f.legacy // no stream follows that would delete the fields
+	switch {
+	case f.fieldTimes == timesAsRedis:
 		return rdb.ForRedis
-	case timesAsValkey:
+	case f.fieldTimes == timesAsValkey:
 		return rdb.ForValkey
+	case f.fieldTimes == noFieldTimes && isExport:
+		return f.node.FileDialect()
 	}
 	return rdb.Common
+}
+
+// FileDialect is that of a snapshot of the present data whose reader is unknown. Other servers skip the times in the
+// common dialect, and would keep the fields for ever. In any other they keep the times, or refuse the file.
+func (n *Node) FileDialect() rdb.Dialect {
+	switch format := n.Host.Config().FieldTTLFormat; {
+	case !n.Host.HasFieldTimes(), format == "none":
+		return rdb.Common
+	case format == "valkey":
+		return rdb.ForValkey
+	}
+	return rdb.ForRedis
 }
 
 // takes reports whether a replica gets all that it can hold from a snapshot in a dialect.
@@ -72,7 +90,7 @@ func (n *Node) nextDialect() rdb.Dialect {
 			}
 		}
 	}
-	return rdb.Common
+	return n.FileDialect() // a Lockstep replica keeps the snapshot as its own file
 }
 
 // FollowedByOthers reports whether a replica that is not a Lockstep server has ever

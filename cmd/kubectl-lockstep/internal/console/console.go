@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/net/resp"
+	"github.com/lockstep-db/lockstep/server/replication"
 )
 
 // Refusal is an error after which the connection is still good, such as an error reply.
@@ -134,10 +135,19 @@ func (c *Console) runLine(out io.Writer, line string) error {
 // markLength is the length of the random text that ends a snapshot of unknown size.
 const markLength = 40
 
-// Snapshot writes the server's data as an RDB file. It fails unless all of it has arrived.
-func (c *Console) Snapshot(to io.Writer) error {
+// FieldTTLFormats has the words of REPLCONF by which a download gets field TTLs as Redis or Valkey spells them, or none.
+// The first two are how those servers introduce themselves.
+var FieldTTLFormats = map[string][]string{
+	"redis":  {"capa", "rdb-channel-repl"},
+	"valkey": {"version", "9.0.0"},
+	"none":   {"capa", replication.DropsFieldTTLs},
+}
+
+// Snapshot writes the server's data as an RDB file. It fails unless all of it has arrived. format is one of FieldTTLFormats.
+func (c *Console) Snapshot(to io.Writer, format ...string) error {
 	// With "capa eof" the server needs no space on its volume.
-	if err := c.Run(io.Discard, "REPLCONF", "capa", "eof", "rdb-only", "1"); err != nil {
+	introduction := append([]string{"REPLCONF", "capa", "eof", "rdb-only", "1"}, format...)
+	if err := c.Run(io.Discard, introduction...); err != nil {
 		return err
 	}
 	if err := c.send("SYNC"); err != nil {

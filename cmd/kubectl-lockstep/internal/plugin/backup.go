@@ -18,9 +18,10 @@ import (
 func (p *plugin) backupCommand() *cobra.Command {
 	var name, path string
 	var l login
+	var fieldTTLs string
 	cmd := p.action(p.verb("backup NAME", "Take a named backup in the archive, or download an RDB file", p.onEither(func(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
 		if path != "" {
-			return p.download(ctx, c, l, path)
+			return p.download(ctx, c, l, path, fieldTTLs)
 		}
 		return p.backup(ctx, c, cmp.Or(name, nameOfNow(c.Name)))
 	}, func(ctx context.Context, set *v1alpha1.LockstepShardSet, _ []string) error {
@@ -31,6 +32,8 @@ func (p *plugin) backupCommand() *cobra.Command {
 	}), "backup demo --name before-upgrade", "backup demo --to-file dump.rdb"))
 	cmd.Flags().StringVar(&name, "name", "", "name of the LockstepBackup; by default NAME-TIME")
 	cmd.Flags().StringVar(&path, "to-file", "", "download a snapshot from a replica instead; needs no spec.backup")
+	cmd.Flags().StringVar(&fieldTTLs, "field-ttls", "redis",
+		"with --to-file, who is to read the TTLs of hash fields: redis (from 7.4), valkey (from 9.0), or none")
 	l.addFlags(cmd)
 	for _, other := range []string{"name", "output", "wait"} {
 		cmd.MarkFlagsMutuallyExclusive("to-file", other)
@@ -79,7 +82,11 @@ func (p *plugin) awaitBackup(ctx context.Context, b *v1alpha1.LockstepBackup) er
 	})
 }
 
-func (p *plugin) download(ctx context.Context, c *v1alpha1.LockstepCluster, l login, path string) error {
+func (p *plugin) download(ctx context.Context, c *v1alpha1.LockstepCluster, l login, path, fieldTTLs string) error {
+	format, known := console.FieldTTLFormats[fieldTTLs]
+	if !known {
+		return fmt.Errorf("--field-ttls is %q: want redis, valkey or none", fieldTTLs)
+	}
 	if l.instance == "" && c.Spec.Instances > 1 {
 		replica, err := bestReplica(c)
 		if err != nil {
@@ -90,7 +97,9 @@ func (p *plugin) download(ctx context.Context, c *v1alpha1.LockstepCluster, l lo
 	meter := p.meter()
 	err := createFile(path, func(file io.Writer) error {
 		p.say("Downloading a snapshot from %s.", cmp.Or(l.instance, c.Status.Primary))
-		return p.withConsole(ctx, c, l, func(server *console.Console) error { return server.Snapshot(io.MultiWriter(file, meter)) })
+		return p.withConsole(ctx, c, l, func(server *console.Console) error {
+			return server.Snapshot(io.MultiWriter(file, meter), format...)
+		})
 	})
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
