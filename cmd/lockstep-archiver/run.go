@@ -29,6 +29,7 @@ type runFlags struct {
 	store               cloud.Options
 	interval            time.Duration
 	schedule, retention string
+	hasRetention        bool
 	listen, httpListen  string
 }
 
@@ -38,7 +39,10 @@ func newRunCommand() *cobra.Command {
 		Use: control.CommandRun + " --source URL --to URL", Args: cobra.NoArgs,
 		Short:   "Follow a server and archive its writes until SIGTERM",
 		Example: "  lockstep-archiver run --source redis://replica:6379 --to s3://backups/shop",
-		RunE:    func(cmd *cobra.Command, _ []string) error { return r.run(cmd.Context(), logger(cmd)) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			r.hasRetention = cmd.Flags().Changed(control.FlagRetention)
+			return r.run(cmd.Context(), logger(cmd))
+		},
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&r.sources, "source", nil,
@@ -53,7 +57,8 @@ func newRunCommand() *cobra.Command {
 	f.StringVar(&r.store.EncryptionKey, control.FlagEncryptionKey, "", "a KMS key (S3, Google) or an encryption scope (Azure)")
 	f.DurationVar(&r.interval, control.FlagInterval, control.DefaultInterval, "how long a write waits for its upload")
 	f.StringVar(&r.schedule, control.FlagSchedule, control.DefaultSchedule, "when to take a base: a cron expression in UTC")
-	f.StringVar(&r.retention, control.FlagRetention, control.DefaultRetention.String(), "how far back restores reach, such as 7d; 0 keeps everything")
+	f.StringVar(&r.retention, control.FlagRetention, "",
+		"how far back restores reach, such as 7d; 0 keeps everything (default: what the archive was last given, or else 30d)")
 	f.StringVar(&r.httpListen, control.FlagHTTPListen, "", "serve /healthz and /metrics at this address")
 	f.StringVar(&r.listen, control.FlagListen, "", "take sources from the operator at this address")
 	cobra.CheckErr(cmd.MarkFlagRequired(control.FlagTo))

@@ -25,9 +25,16 @@ func (r *runFlags) parse() (o archiver.Options, a control.Assignment, err error)
 	if o.NextBase, err = parseSchedule(r.schedule); err != nil {
 		return o, a, fmt.Errorf("--schedule is %q: %w; want five cron fields, @daily or @every 6h", r.schedule, err)
 	}
-	var valid bool
-	if o.Retention, valid = timestamp.ParsePeriod(r.retention); !valid {
-		return o, a, fmt.Errorf("--retention is %q: want a duration such as 30d or 12h, or 0 to keep everything", r.retention)
+	o.Retention, o.RetentionFrom = control.DefaultRetention, archiver.RetentionOmitted
+	if r.hasRetention {
+		var valid bool
+		if o.Retention, valid = timestamp.ParsePeriod(r.retention); !valid {
+			return o, a, fmt.Errorf("--retention is %q: want a duration such as 30d or 12h, or 0 to keep everything", r.retention)
+		}
+		o.RetentionFrom = archiver.RetentionGiven
+	}
+	if r.listen != "" { // the operator omits the flag for a spec that has the default
+		o.RetentionFrom = archiver.RetentionDeclared
 	}
 	a.SnapshotOnPrimary = len(r.sources) == 1
 	if r.backup != "" {

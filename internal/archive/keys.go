@@ -86,7 +86,8 @@ func Locate(key string) (path string, ok bool) {
 const timelinePattern = `(\d{8})-(\d{1,18})-([0-9a-f]{40})-(\d{1,18})(?:-([0-9a-f]{40}))?/`
 
 var (
-	anyPattern     = regexp.MustCompile(`^(|.*?/)(?:archive\.json$|probe/\d{13}\.zst$|(?:base|log|ledger/log)/` + timelinePattern + `)`)
+	anyPattern = regexp.MustCompile(`^(|.*?/)(?:archive\.json$|probe/\d{13}\.zst$|retention/\d{6}-\d+\.json$|` +
+		`(?:base|log|ledger/log)/` + timelinePattern + `)`)
 	folderPattern  = regexp.MustCompile(`^` + timelinePattern + `$`)
 	segmentPattern = regexp.MustCompile(`^(\d{18})-(\d{18})-(0|[1-9]\d{0,12})(-open)?(-flush)?\.aof\.zst$`)
 	basePattern    = regexp.MustCompile(`^base/` + timelinePattern + `(\d{18})-(\d{1,13})-(\d{10})(-named)?/(?:manifest\.json|\d{6}\.rdb\.zst)$`)

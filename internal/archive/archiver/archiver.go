@@ -38,13 +38,14 @@ const (
 
 // Options configure an Archiver.
 type Options struct {
-	Archive   archive.Archive
-	Namespace string                         // is recorded with each base
-	Interval  time.Duration                  // how long a write waits for its upload
-	NextBase  func(last time.Time) time.Time // the schedule
-	Retention time.Duration                  // 0 keeps everything
-	SourceTLS func() (*tls.Config, error)    // called for each connection, so certificates can be renewed
-	Log       *slog.Logger
+	Archive       archive.Archive
+	Namespace     string                         // is recorded with each base
+	Interval      time.Duration                  // how long a write waits for its upload
+	NextBase      func(last time.Time) time.Time // the schedule
+	Retention     time.Duration                  // 0 keeps everything
+	RetentionFrom RetentionSource
+	SourceTLS     func() (*tls.Config, error) // called for each connection, so certificates can be renewed
+	Log           *slog.Logger
 }
 
 // Archiver writes one archive.
@@ -130,10 +131,15 @@ func (a *Archiver) Run(ctx context.Context) error {
 // open finds out where the last archiver has stopped.
 func (a *Archiver) open(ctx context.Context) error {
 	var catalog *archive.Catalog
+	var recorded archive.RetentionRecord
 	group, running := errgroup.WithContext(ctx)
 	group.Go(func() error { return a.Archive.Init(running, time.Now()) })
+	group.Go(func() (err error) { recorded, err = a.recordedRetention(running); return err })
 	group.Go(func() (err error) { catalog, err = a.Archive.Outline(running); return err })
 	if err := group.Wait(); err != nil {
+		return err
+	}
+	if err := a.settleRetention(ctx, recorded); err != nil {
 		return err
 	}
 	newest, _ := newestBase(catalog)

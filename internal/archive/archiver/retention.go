@@ -14,8 +14,38 @@ const deletionDelay = 24 * time.Hour
 // startDelay leaves time to stop an archiver that was started with too short a retention.
 const startDelay = 15 * time.Minute
 
+// RetentionSource says who has chosen Options.Retention.
+type RetentionSource uint8
+
+// The sources.
+const (
+	RetentionDeclared RetentionSource = iota // a spec, which keeps the value itself
+	RetentionGiven                           // a flag, which the next start may lack; so the archive records the value
+	RetentionOmitted                         // nobody: the value holds only if the archive has recorded none
+)
+
+func (a *Archiver) recordedRetention(ctx context.Context) (archive.RetentionRecord, error) {
+	if a.RetentionFrom == RetentionDeclared {
+		return archive.RetentionRecord{}, nil
+	}
+	return a.Archive.ReadRetention(ctx)
+}
+
+// settleRetention runs before the workers, which read Retention without the lock.
+func (a *Archiver) settleRetention(ctx context.Context, recorded archive.RetentionRecord) error {
+	isRecorded := recorded.Number > 0
+	switch {
+	case a.RetentionFrom == RetentionOmitted && isRecorded:
+		a.Retention = recorded.Period
+	case a.RetentionFrom == RetentionGiven && (!isRecorded || recorded.Period != a.Retention):
+		return a.Archive.WriteRetention(ctx, archive.RetentionRecord{Number: recorded.Number + 1, Period: a.Retention})
+	}
+	return nil
+}
+
 func (a *Archiver) enforceRetention(ctx context.Context) {
 	if a.Retention == 0 {
+		a.Log.Info("the retention keeps everything")
 		return
 	}
 	a.announceRetention(time.Now().Add(startDelay))
