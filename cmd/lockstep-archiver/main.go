@@ -16,6 +16,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/sealedlog"
 	"github.com/lockstep-db/lockstep/internal/cmdline"
 	"github.com/lockstep-db/lockstep/internal/trial/trialcommand"
 )
@@ -28,12 +29,18 @@ func main() {
 	trial := trialcommand.New()
 	root := newCommand()
 	root.AddCommand(trial)
+	if key := os.Getenv(sealedlog.EnvKey); key != "" {
+		sealed, err := sealedlog.Seal(os.Stdout, key)
+		cobra.CheckErr(err)
+		root.SetOut(sealed)
+		root.SetErr(sealed) // errors and warnings name keys too
+	}
 	ran, err := root.ExecuteContextC(ctx)
 	if ran == trial {
 		os.Exit(trialcommand.ExitStatus(err, os.Stderr))
 	}
 	if err != nil {
-		fmt.Fprintf(os.Stderr, "%s: %v\n", control.Program, err)
+		fmt.Fprintf(root.ErrOrStderr(), "%s: %v\n", control.Program, err)
 		os.Exit(1)
 	}
 }

@@ -129,7 +129,7 @@ func (p *plugin) readerVerb(use, command, short string, examples ...string) (*co
 		f.StringArrayVar(&q.match, "match", nil, "pattern of keys, as for SCAN; may be repeated")
 		f.IntVar(&q.db, "db", -1, "only this database; -1 for all")
 		f.StringVar(&q.until, "until", "", "leave out what was written at this time and later; 10m is ten minutes ago")
-		f.BoolVar(&q.values, "values", false, "show the values, cut if they are long; they pass through a pod's log")
+		f.BoolVar(&q.values, "values", false, "show the values, cut if they are long")
 	}
 	return cmd, q
 }

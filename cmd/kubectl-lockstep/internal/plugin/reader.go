@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/objects/desired"
+	"github.com/lockstep-db/lockstep/internal/archive/sealedlog"
 	"github.com/lockstep-db/lockstep/internal/podmemory"
 )
 
@@ -61,6 +61,12 @@ func (p *plugin) runReader(ctx context.Context, pod *corev1.Pod) error {
 
 // runReaderOnce runs a pod to its end, prints its log, and deletes it.
 func (p *plugin) runReaderOnce(ctx context.Context, pod *corev1.Pod) (err error) {
+	key, err := sealedlog.NewKey()
+	if err != nil {
+		return err
+	}
+	reader := &pod.Spec.Containers[0]
+	reader.Env = append(reader.Env, corev1.EnvVar{Name: sealedlog.EnvKey, Value: key.Public()})
 	if err := p.client.Create(ctx, pod); err != nil {
 		return fmt.Errorf("create the pod that reads the archive: %w", err)
 	}
@@ -75,7 +81,7 @@ func (p *plugin) runReaderOnce(ctx context.Context, pod *corev1.Pod) (err error)
 	log, unread := p.core.Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: desired.ComponentReader, Follow: true}).Stream(ctx)
 	if unread == nil {
 		defer log.Close()
-		_, unread = io.Copy(p.Out, log)
+		unread = key.Open(p.Out, log)
 	}
 	// A broken connection must not end the work half way.
 	switch exit, err := p.awaitReader(ctx, pod.Name, func(corev1.ContainerState) bool { return false }); {
