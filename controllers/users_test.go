@@ -242,14 +242,16 @@ func (s *scene) setAccess(mode v1alpha1.AccessMode) {
 	}
 }
 
-func TestAClusterFromBeforePasswordsStaysOpenUntilItsOwnerClosesIt(t *testing.T) {
+func TestAClusterFromBeforePasswordsIsClosedUnlessItsSpecSaysOpen(t *testing.T) {
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
 	s.ready()
 	s.becomeOld(true)
-	s.eventuallyCondition(v1alpha1.ConditionAccessClosed, metav1.ConditionFalse, v1alpha1.ReasonNeverClosed, "Secret demo-app", "spec.access")
+	s.eventuallyCluster("closed", func(c *v1alpha1.LockstepCluster) bool { return c.Status.Access == v1alpha1.AccessClosed })
+	s.setAccess(v1alpha1.AccessOpen)
+	s.eventuallyCondition(v1alpha1.ConditionAccessClosed, metav1.ConditionFalse, v1alpha1.ReasonOpen)
 
-	s.setAccess(v1alpha1.AccessClosed)
+	s.setAccess("")
 	s.eventuallyCondition(v1alpha1.ConditionAccessClosed, metav1.ConditionTrue, v1alpha1.ReasonPasswordRequired)
 	s.everybodyKnows("the password of the secret", accepts(string(s.secret("demo-app").Data["password"])), "default")
 }

@@ -179,7 +179,6 @@ const (
 	// AccessClosed
 	ReasonPasswordRequired = "PasswordRequired"
 	ReasonOpen             = "Open"
-	ReasonNeverClosed      = "NeverClosed"
 	ReasonAccessUnknown    = "AccessUnknown"
 
 	// UsersReady

@@ -200,8 +200,7 @@ type LockstepClusterSpec struct {
 	Config map[string]DirectiveValue `json:"config,omitempty"`
 
 	// access says who may connect. Closed: everybody needs a password, and the Secret NAME-app holds one for your
-	// applications. Open: everybody in the network may read and write everything. If unset, a new cluster is Closed,
-	// and one from before there were passwords stays as it is.
+	// applications. Open: everybody in the network may read and write everything. The default is Closed.
 	// +kubebuilder:validation:Enum=Closed;Open
 	// +optional
 	Access AccessMode `json:"access,omitempty"`

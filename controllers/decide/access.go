@@ -22,43 +22,21 @@ type Users struct {
 	Missing bool
 }
 
-// Access decides who may connect to the instances from now on. kept is what was decided before,
-// stored where a lost status cannot take it along; empty when nothing is known.
-//
-// A cluster from before there were passwords stays open until its owner decides otherwise,
-// because its programs have none. A cluster that has never had an election has no programs yet. A
-// default in the CRD could not tell the two apart, since the API server sets defaults in old
-// objects as well.
-func Access(c *v1alpha1.LockstepCluster, kept v1alpha1.AccessMode) v1alpha1.AccessMode {
-	present := c.Status.Access
-	switch {
-	case present != "":
-	case kept != "":
-		present = kept
-	case c.Status.Epoch == 0:
-		present = v1alpha1.AccessClosed
-	default:
-		present = v1alpha1.AccessOpen
-	}
-	return cmp.Or(c.Spec.Access, present)
+// Access decides who may connect to the instances from now on. Only the spec opens a cluster.
+func Access(c *v1alpha1.LockstepCluster) v1alpha1.AccessMode {
+	return cmp.Or(c.Spec.Access, v1alpha1.AccessClosed)
 }
 
 func (rp report) accessClosed() metav1.Condition {
 	const kind = v1alpha1.ConditionAccessClosed
 	secret := desired.AppSecretName(rp.cluster.Name)
 	switch {
-	case rp.status.Access == "", rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessClosed:
+	case rp.status.Access == "", rp.status.Access == v1alpha1.AccessOpen && Access(rp.cluster) == v1alpha1.AccessClosed:
 		c := condition(kind, false, v1alpha1.ReasonAccessUnknown, "the operator has not decided yet whether clients need a password")
 		c.Status = metav1.ConditionUnknown
 		return c
-	case rp.status.Access == v1alpha1.AccessOpen && rp.cluster.Spec.Access == v1alpha1.AccessOpen:
-		return condition(kind, false, v1alpha1.ReasonOpen, "spec.access is Open: everybody who reaches port %d may read and write everything", desired.ClientPort)
 	case rp.status.Access == v1alpha1.AccessOpen:
-		return condition(kind, false, v1alpha1.ReasonNeverClosed,
-			"this cluster was created before Lockstep had passwords, "+
-				"and everybody who reaches port %d may read and write everything: "+
-				"give your applications the credentials in Secret %s, which already work, then set spec.access to Closed",
-			desired.ClientPort, secret)
+		return condition(kind, false, v1alpha1.ReasonOpen, "spec.access is Open: everybody who reaches port %d may read and write everything", desired.ClientPort)
 	}
 	return condition(kind, true, v1alpha1.ReasonPasswordRequired, "clients need a password; Secret %s has the one for applications", secret)
 }

@@ -58,9 +58,6 @@ func Elected(c *v1alpha1.LockstepCluster, step Step, obs Observation, now time.T
 		f.KeepOffset, f.ElectedByConsent = unfinished.KeepOffset, unfinished.ElectedByConsent
 	}
 	st.Bootstrap, st.Standby = rp.bootstrapAfter(), rp.standbyAfter()
-	if st.Access == "" && st.Epoch == 0 {
-		st.Access = Access(c, "") // from the next epoch on, nobody could tell that the cluster is new
-	}
 	st.Epoch, st.Failover = int64(step.Epoch), f
 	st.Primary, st.PrimaryInstanceID, st.PrimaryBootID = "", "", ""
 	return next

@@ -42,8 +42,8 @@ const (
 	KeyReplication = "replication-password"
 	// KeyShardPassword holds the one with which the shards of a set do.
 	KeyShardPassword = "shard-password"
-	// KeyAccess repeats status.access, which an operator or a CRD of an older version
-	// would drop.
+	// KeyAccess repeats status.access. After a rollback, the operator of 0.8.0 would
+	// open a cluster that has neither.
 	KeyAccess = "access"
 	// KeyAppSecretProvided is there once somebody else has provided the Secret NAME-app. The
 	// operator then waits for it when it is missing.

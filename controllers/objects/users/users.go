@@ -124,7 +124,7 @@ func (k Keeper) Ensure(ctx context.Context) error {
 	if replication == "" {
 		replication = credentials.New()
 	}
-	access := decide.Access(k.Cluster, v1alpha1.AccessMode(data[desired.KeyAccess]))
+	access := decide.Access(k.Cluster)
 	next := desired.CredentialsSecret(k.Cluster, access, replication, book)
 	if app.provided {
 		next.Data[desired.KeyAppSecretProvided] = []byte("true")
