@@ -83,7 +83,6 @@ type conn struct {
 
 	tx      *transaction // MULTI's queue; nil when unused
 	watches watch.Set    // WATCH's keys
-	cursors []string     // the commands for which it may still have a cursor of the server that has passed it on
 	files   *filesMet    // what its request needs from files; nil: nothing
 	blocked *blocking    // waits for something (WAIT, pause); nil when not
 	inLine  placeInLine  // among those that are held back

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -143,7 +142,6 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 	if id.Held {
 		c.inLine = placeInLine{commands: c.commands + 1, passedOn: true} // the introduction has yet to be counted
 	}
-	c.cursors = []string{"scan", "hscan", "sscan", "zscan"}
 	c.session.Wrote = s.core.LastChange() // what it has written at the old primary is here
 	for _, d := range dismissAfter {
 		s.reactor.After(d, func() {
@@ -153,18 +151,4 @@ func (s *Server) takeClient(c *conn, words [][]byte) command.ReplyError {
 		})
 	}
 	return ""
-}
-
-// foreignCursor implements command.Env.ForeignCursor. A client that was passed on cannot know that the server
-// has changed. Each command counts by itself, because clients scan a hash in the middle of scanning keys.
-func (s *Server) foreignCursor(call *command.Call) bool {
-	c := s.executing.client // also of a script
-	if c == nil {
-		return false
-	}
-	at := slices.Index(c.cursors, call.Spec.Name)
-	if at >= 0 {
-		c.cursors = slices.Delete(c.cursors, at, at+1)
-	}
-	return at >= 0
 }

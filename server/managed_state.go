@@ -2,9 +2,13 @@ package server
 
 import (
 	"context"
+	"crypto/sha256"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,8 +16,10 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/client/backpressure"
+	"github.com/lockstep-db/lockstep/server/data/store"
 	"github.com/lockstep-db/lockstep/server/disk/setaside"
 	"github.com/lockstep-db/lockstep/server/net/reactor"
+	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/process/declared"
 	"github.com/lockstep-db/lockstep/server/replication/relay"
 	"github.com/lockstep-db/lockstep/server/replication/role"
@@ -109,6 +115,23 @@ func (s *Server) initManaged() error {
 	m.copies = setaside.Open(partsHost{linkHost{s}}, s.log, s.config.Dir, kept.InstanceID, file.CopyOf != "")
 	s.log.Noticef("Instance %s of cluster %s starts unassigned; the highest epoch it has obeyed is %d", kept.InstanceID, s.config.Cluster, kept.Epoch)
 	return nil
+}
+
+// clusterHashSecret is known before any data is loaded, so instances agree also if their data is from a backup or an earlier
+// version. It is zero without an operator, or under one of an earlier version.
+func clusterHashSecret(cfg *config.Config) (secret store.HashSecret, _ error) {
+	if !cfg.Managed {
+		return secret, nil
+	}
+	content, err := os.ReadFile(filepath.Join(filepath.Dir(cfg.APIKeyFile), instance.HashSecretFile))
+	if errors.Is(err, os.ErrNotExist) {
+		return secret, nil
+	}
+	if err != nil {
+		return secret, fmt.Errorf("read the cluster's hash secret: %w", err)
+	}
+	sum := sha256.Sum256(content)
+	return store.HashSecret(sum[:len(secret)]), nil
 }
 
 // leaderless reports whether the server neither leads nor follows: it has no role yet, or its

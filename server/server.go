@@ -160,19 +160,22 @@ func New(o Options) (*Server, error) {
 	if len(cfg.Slots) > 0 {
 		cfg.Databases = 1
 	}
+	secret, err := clusterHashSecret(cfg)
+	if err != nil {
+		return nil, err
+	}
 	s := &Server{
 		config: cfg, ephemeral: o.EphemeralPort,
 		runID: randomID(), started: time.Now(), clock: reactor.NewClock(),
 		begun: make(chan struct{}), ready: make(chan struct{}), ended: make(chan struct{}),
 		conns:    map[int64]*conn{},
 		arrivals: newArrivals(),
-		keyspace: store.New(store.Options{Databases: cfg.Databases}),
+		keyspace: store.New(store.Options{Databases: cfg.Databases, Secret: secret}),
 	}
 	out := o.Output
 	if out == nil {
 		out = os.Stdout
 	}
-	var err error
 	if cfg.Dir, err = filepath.Abs(cfg.Dir); err != nil {
 		return nil, fmt.Errorf("find data directory: %w", err)
 	}
@@ -243,7 +246,6 @@ func (s *Server) initEnv() {
 	s.executing = s.newExecution()
 	s.env.Dumps.Compress = s.config.RDBCompression
 	s.env.ReadsAll = s.readsAll
-	s.env.ForeignCursor = s.foreignCursor
 	s.env.AwaitMemory = partsHost{linkHost{s}}.awaitValue
 	s.env.FlushingAll = s.flushingAll
 	s.applyCollectionLimits()

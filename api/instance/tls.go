@@ -15,6 +15,10 @@ import (
 // the other side's certificate.
 type PEM struct{ Cert, Key, CA []byte }
 
+// HashSecretFile lies beside the key of an instance's certificate. Instances that find the same content there order their
+// keys alike, so a cursor of SCAN is valid on all of them.
+const HashSecretFile = "hash-secret"
+
 // Files are the names of the files that hold a PEM.
 type Files struct{ Cert, Key, CA string }
 

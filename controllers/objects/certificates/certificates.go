@@ -6,8 +6,11 @@ package certificates
 
 import (
 	"context"
+	"crypto/sha256"
 	"crypto/x509"
+	"encoding/hex"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -119,6 +122,7 @@ func (k Keeper) ensureCertificates(ctx context.Context) error {
 		return nil
 	}
 	want := material.Secrets()
+	want.Server[instance.HashSecretFile] = hashSecret(data[1], want.Authority)
 	for i, content := range []map[string][]byte{want.Authority, want.Server, want.Operator} {
 		if err := k.Writer().WriteSecret(ctx, have[i], desired.Secret(k.Cluster, names[i], content)); err != nil {
 			return err
@@ -131,4 +135,17 @@ func (k Keeper) ensureCertificates(ctx context.Context) error {
 	// At least every hour, so that a deleted secret comes back.
 	k.Memory.due = now.Add(min(pki.RenewIn(whom, material, now)+time.Second, time.Hour))
 	return nil
+}
+
+// hashSecret outlasts renewals, because a running instance cannot change it. The first one is derived from the CA's Secret,
+// so that it is the same again if the instances' Secret is deleted, or written by an operator of an earlier version.
+func hashSecret(server, authority map[string][]byte) []byte {
+	if kept := server[instance.HashSecretFile]; len(kept) > 0 {
+		return kept
+	}
+	sum := sha256.New()
+	for _, name := range slices.Sorted(maps.Keys(authority)) {
+		sum.Write(authority[name])
+	}
+	return hex.AppendEncode(nil, sum.Sum(nil))
 }

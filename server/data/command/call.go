@@ -88,9 +88,6 @@ type Env struct {
 	Ready func(db int, key []byte)
 	// ReadsAll reports whether the user of a call may read every key. nil: all may.
 	ReadsAll func(*Call) bool
-	// ForeignCursor reports whether another server may have given the cursor with which SCAN or one of its
-	// relatives is about to go on. Then the iteration begins again. nil: none has.
-	ForeignCursor func(*Call) bool
 	// Notify receives keyspace events. nil: none are wanted.
 	Notify func(class EventClass, event string, db int, key []byte)
 	// NotifyFields is called after Notify for an event of some fields of a hash, which every

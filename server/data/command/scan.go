@@ -94,15 +94,6 @@ func (o *scanOptions) walk(cursor uint64, visited *int64, scan func(cursor uint6
 	}
 }
 
-// ownCursor returns where an iteration goes on. Each server has its own order, so with another one's cursor it
-// would miss elements. From the beginning it only returns some twice, which clients have to expect.
-func (c *Call) ownCursor(cursor uint64) uint64 {
-	if c.ForeignCursor != nil && c.ForeignCursor(c) {
-		return 0
-	}
-	return cursor
-}
-
 func runScan(c *Call) {
 	cursor, ok := parseCursor(c.Args[1])
 	if !ok {
@@ -113,11 +104,15 @@ func runScan(c *Call) {
 	if !ok {
 		return
 	}
+	it, ok := c.resume(cursor)
+	if !ok {
+		return
+	}
 	c.left.separate = true
 	mark := c.Out.Mark()
-	next, keys := c.scanPage(c.ownCursor(cursor), opts)
+	next, keys := c.scanPage(it.position, opts)
 	c.Out.InsertArray(mark, keys)
-	c.Out.InsertBulk(mark, strconv.AppendUint(nil, next, 10))
+	c.Out.InsertBulk(mark, strconv.AppendUint(nil, it.cursor(next), 10))
 	c.Out.InsertArray(mark, 2)
 }
 

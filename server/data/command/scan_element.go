@@ -31,6 +31,10 @@ func scanElements(c *Call, t store.Type, scan elementScan) {
 	if !ok {
 		return
 	}
+	it, ok := c.resume(cursor)
+	if !ok {
+		return
+	}
 	c.Out.Array(2)
 	mark, n := c.Out.Mark(), 0
 	visited := int64(0)
@@ -46,7 +50,7 @@ func scanElements(c *Call, t store.Type, scan elementScan) {
 			n++
 		}
 	}
-	cursor = opts.walk(c.ownCursor(cursor), &visited, func(cursor uint64) uint64 { return scan(e, cursor, visit) })
+	next := opts.walk(it.position, &visited, func(cursor uint64) uint64 { return scan(e, cursor, visit) })
 	c.Out.InsertArray(mark, n)
-	c.Out.InsertBulk(mark, strconv.AppendUint(c.digits(), cursor, 10))
+	c.Out.InsertBulk(mark, strconv.AppendUint(c.digits(), it.cursor(next), 10))
 }

@@ -58,6 +58,8 @@ type Options struct {
 	// that takes keys from strangers must leave it 0: the hash then has a secret of its
 	// own, so that no client can flood it with colliding keys.
 	Seed uint64
+	// Secret, when not zero, is the secret for good. Keyspaces with the same secret have the same order.
+	Secret HashSecret
 }
 
 // Hash is the hash of a key within one Keyspace, for the ...Hashed variants.

@@ -125,9 +125,13 @@ func (k *Keyspace) relocate(from handle, class uint8, size int) {
 
 // owner finds the space and the place that refer to an entry.
 func (k *Keyspace) owner(h handle, b []byte) (s *space, p place) {
-	hash := k.hash.sum(keyOf(b))
+	var by *hasher
+	var hash uint64
 	k.search(func(its *space) (found bool) {
 		s = its
+		if s.table.hash != by { // see AdoptSecret
+			by, hash = s.table.hash, s.table.hash.sum(keyOf(b))
+		}
 		p, found = s.table.locate(hash, h)
 		return found
 	})

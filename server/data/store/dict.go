@@ -9,7 +9,7 @@ const dictOverhead = 200
 
 func (k *Keyspace) newDict() *dict {
 	d := &dict{}
-	d.init(k.arena, &k.hash, d)
+	d.init(k.arena, k.hash, d)
 	return d
 }
 

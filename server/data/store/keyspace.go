@@ -1,11 +1,15 @@
 package store
 
-import "github.com/lockstep-db/lockstep/internal/slots"
+import (
+	"cmp"
+
+	"github.com/lockstep-db/lockstep/internal/slots"
+)
 
 // Keyspace is a set of numbered databases. It is owned by one goroutine.
 type Keyspace struct {
 	arena  *arena
-	hash   hasher
+	hash   *hasher
 	dbs    []*DB
 	beside []*DB // what is to take the place of dbs; nil: nothing is
 	cut    *Cut
@@ -24,7 +28,8 @@ type Keyspace struct {
 	producing     []*Stream // those that remember entries of producers, in no order
 	nextProducing int       // the one of them to look at next for old entries
 
-	generation uint64 // see Generation
+	generation  uint64 // see Generation
+	hashIsFixed bool   // see AdoptSecret
 
 	sharded bool // see slots.go
 	hidden  slots.Set
@@ -47,7 +52,8 @@ func New(o Options) *Keyspace {
 	if o.Databases == 0 {
 		o.Databases = 16
 	}
-	k := &Keyspace{arena: newArena(), hash: newHasher(o.Seed), Limits: DefaultLimits()}
+	k := &Keyspace{arena: newArena(), hash: newHasher(cmp.Or(o.Secret, randomSecret()), o.Seed), Limits: DefaultLimits()}
+	k.hashIsFixed = o.Secret != HashSecret{} || o.Seed != 0
 	for i := range o.Databases {
 		k.dbs = append(k.dbs, &DB{ks: k, id: i, space: k.newSpace(i)})
 	}
@@ -58,7 +64,7 @@ func (k *Keyspace) newSpace(id int) *space {
 	s := &space{
 		id:       id,
 		ks:       k,
-		table:    table{arena: k.arena, hash: &k.hash},
+		table:    table{arena: k.arena, hash: k.hash},
 		volatile: volatileIndex{arena: k.arena},
 	}
 	if k.sharded && id == 0 {

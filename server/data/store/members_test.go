@@ -21,7 +21,7 @@ func (o *namesOnly) Clone() Object {
 
 func newNamesOnly(k *Keyspace, key string) *namesOnly {
 	o := &namesOnly{}
-	o.init(k.arena, &k.hash, o)
+	o.init(k.arena, k.hash, o)
 	k.DB(0).setObject([]byte(key), TypeHash, EncodingHashtable, o, 0)
 	return o
 }

@@ -182,9 +182,9 @@ func (w *SortedSetEdit) enlarge() {
 	}
 	var z *sortedSet
 	if w.h == 0 {
-		z = newSortedSet(w.arena(), &w.db.ks.hash)
+		z = newSortedSet(w.arena(), w.db.ks.hash)
 	} else {
-		z = buildSortedSet(w.arena(), &w.db.ks.hash, w.SortedSet().Len(), w.SortedSet().Each)
+		z = buildSortedSet(w.arena(), w.db.ks.hash, w.SortedSet().Len(), w.SortedSet().Each)
 	}
 	w.setObject(TypeSortedSet, EncodingSkiplist, z)
 }
@@ -195,7 +195,7 @@ func (db *DB) SetSortedSet(key []byte, n int, members iter.Seq2[[]byte, float64]
 	if packed, ok := packSortedSet(&db.ks.Limits, n, members); ok {
 		return db.setPacked(key, TypeSortedSet, EncodingListpack, packed, 0)
 	}
-	return db.setObject(key, TypeSortedSet, EncodingSkiplist, buildSortedSet(db.ks.arena, &db.ks.hash, n, members), 0)
+	return db.setObject(key, TypeSortedSet, EncodingSkiplist, buildSortedSet(db.ks.arena, db.ks.hash, n, members), 0)
 }
 
 // ErrBadSortedSet is returned by SetSortedSetPacked for what is no sorted set.

@@ -92,6 +92,9 @@ func (s *Saver) selectAnew() {
 // stream.
 func (s *Saver) snapshotHeader() snapshot.Header {
 	h := snapshot.Header{Version: s.version, Created: s.clock.Unix, Libraries: s.functions.Sources(), Ledger: s.slots.Ledger().String()}
+	if secret, shared := s.keyspace.SharedSecret(); shared {
+		h.HashSecret = secret[:]
+	}
 	if r := s.node; r.Log() != nil && (r.Resumable() || r.Leads()) { // a start compares it with the log on disk
 		h.Position = snapshot.Position{ID: r.History().ID, Offset: r.Offset(), DB: max(0, s.host.SelectedDB())}
 	}

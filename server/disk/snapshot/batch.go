@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"encoding/hex"
 	"fmt"
 
 	"github.com/lockstep-db/lockstep/internal/slots"
@@ -56,7 +57,7 @@ func itemOf(rec *rdb.Record) item {
 		used: rdb.Access{IdleSeconds: rec.IdleSeconds, Frequency: rec.Frequency}}
 }
 
-// isApplied reports whether a load does anything with an auxiliary field of this name, beyond noting the position.
+// isApplied reports whether an auxiliary field of this name is part of the data, which the position and the hash secret are not.
 func isApplied(name []byte) bool { return dataset.IsNote(name) || string(name) == slots.LedgerField }
 
 func (b *batch) add(rec *rdb.Record) {
@@ -146,6 +147,11 @@ func (l *Load) applyItem(it *item, key []byte) error {
 		l.Ledger = string(it.value.Data)
 		_, err := slots.ParseLedger(l.Ledger)
 		return err
+	case it.kind == rdb.KindAux && string(key) == notedSecret:
+		if secret, err := hex.DecodeString(string(it.value.Data)); err == nil && len(secret) == len(store.HashSecret{}) {
+			l.owner.Keyspace.AdoptSecret(store.HashSecret(secret))
+		}
+		return nil // the data is whole without it
 	case it.db >= len(into):
 		return fmt.Errorf("load key %q into database %d: %w", key, it.db, noSuchDB(len(into)))
 	case it.kind == rdb.KindEntry:

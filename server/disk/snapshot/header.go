@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"encoding/hex"
 	"strconv"
 
 	"github.com/lockstep-db/lockstep/internal/slots"
@@ -11,12 +12,13 @@ import (
 
 // Header is the beginning of a snapshot, before the first entry.
 type Header struct {
-	Dialect   rdb.Dialect // of all of the snapshot
-	Version   string      // of Redis, whose format it is
-	Created   int64       // in Unix seconds
-	Position  Position
-	Libraries [][]byte // the sources of the function libraries
-	Ledger    string   // of a shard's slots; empty: the data is no shard's
+	Dialect    rdb.Dialect // of all of the snapshot
+	Version    string      // of Redis, whose format it is
+	Created    int64       // in Unix seconds
+	Position   Position
+	Libraries  [][]byte // the sources of the function libraries
+	Ledger     string   // of a shard's slots; empty: the data is no shard's
+	HashSecret []byte   // a store.HashSecret; nil: whoever loads the snapshot keeps its own
 }
 
 // Append spells the header.
@@ -31,6 +33,9 @@ func (h *Header) Append(dst []byte) []byte {
 		dst = rdb.AppendAux(dst, notedOffset, strconv.FormatInt(p.Offset, 10))
 	}
 	dst = rdb.AppendAux(dst, "aof-base", "0")
+	if h.HashSecret != nil {
+		dst = rdb.AppendAux(dst, notedSecret, hex.EncodeToString(h.HashSecret))
+	}
 	if h.Ledger != "" {
 		dst = dataset.AppendShardNote(rdb.AppendAux(dst, slots.LedgerField, h.Ledger))
 	}
@@ -53,6 +58,9 @@ func (p *Position) Known() bool { return p.ID != "" }
 
 // notedTime is the name of the auxiliary field with the time at which a snapshot was made.
 const notedTime = "ctime"
+
+// notedSecret is the name of the one with the hash secret, by which a cursor of SCAN is valid on replicas and after a restart.
+const notedSecret = "lockstep-hash-secret"
 
 // The names of the auxiliary fields that make up a position, as in Redis.
 const (

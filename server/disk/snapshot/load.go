@@ -175,7 +175,7 @@ func (p *parser) take(rec *rdb.Record, most, consumed int64) error {
 	switch rec.Kind {
 	case rdb.KindAux:
 		p.noted.take(rec.Key, rec.Value.Data)
-		if isApplied(rec.Key) {
+		if isApplied(rec.Key) || string(rec.Key) == notedSecret {
 			p.b.add(rec)
 		}
 	case rdb.KindResizeDB:

@@ -549,7 +549,7 @@ func unsupportedDirectives() []directive {
 		mark,
 		unsupported("cluster-enabled", "no", "there is no cluster bus; lockstep-slots makes a server a shard"),
 		unsupported("aof-load-corrupt-tail-max-size", "0", "only a torn end is cut off, and damage ends the start"),
-		unsupported("hash-seed", "", "a cursor of SCAN means something only to the server that gave it"),
+		unsupported("hash-seed", "", "a server chooses a secret of its own, which its replicas take over"),
 		unsupported("key-memory-histograms", "no", "INFO has no histograms of keys"),
 		unsupported("mptcp", "no", "a connection uses one path"),
 		unsupported("repl-mptcp", "no", "the link to the primary uses one path"),
