@@ -143,7 +143,7 @@ func (s *Server) state() admit.State {
 	}
 	return state | flagIf(cfg.ReplicaReadOnly && !cfg.Managed, admit.ReadOnlyReplica) |
 		flagIf(!cfg.ReplicaServeStaleData && s.repl.Stale(), admit.Stale) |
-		flagIf(s.shard != nil && !s.hasData(), admit.Unsynced) |
+		flagIf((s.shard != nil || cfg.Managed) && !s.hasData(), admit.Unsynced) |
 		flagIf(s.repl.failover.state == replication.FailoverInProgress, admit.FailingOver) |
 		flagIf(!state.Any(admit.Relay) && s.proxy.Accepts(), admit.Proxying) // if the role has come back, there is no successor
 }

@@ -127,6 +127,30 @@ func TestTheSourcesSentinelsNeitherPromoteNorAnnounceAnInstance(t *testing.T) {
 	}
 }
 
+func TestAClusterAnswersNoReadBeforeItHasTheSourcesData(t *testing.T) {
+	t.Parallel()
+	old := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+	source := old.Client(t)
+	source.Must("OK", "SET", "before", "value")
+	source.Must("OK", "ACL", "SETUSER", "default", "-psync", "-sync")
+	c := newCluster(t, longLease)
+	first, second := c.start("demo-1"), c.start("demo-2")
+	first.promoteBehind(1, 2, originOf(old))
+	second.follow(1, first)
+	for _, m := range []*member{first, second} {
+		for _, read := range [][]string{{"GET", "before"}, {"DBSIZE"}, {"EVAL", "return redis.call('GET', KEYS[1])", "1", "before"}} {
+			if reply := fmt.Sprint(m.Client(t).Do(read...)); !strings.Contains(reply, "MASTERDOWN This instance has not received") {
+				t.Errorf("%q is answered with %s", read, reply)
+			}
+		}
+	}
+	source.Must("OK", "ACL", "SETUSER", "default", "+@all")
+	first.inStep()
+	second.connected()
+	first.Client(t).Must("value", "GET", "before")
+	second.Client(t).Must("value", "GET", "before")
+}
+
 func TestAClusterMovesInWithoutLosingAWrite(t *testing.T) {
 	t.Parallel()
 	for _, name := range oldServers {

@@ -96,6 +96,7 @@ func TestVerdicts(t *testing.T) {
 		{"another shard's message outlasts a slow script", publish.by(FromShard), Busy, Wait, ScriptBusy, 0},
 		{"a replica reads after READONLY", ownGet.by(ReadsReplicas), replica, Run, 0, 0},
 		{"but not before it has the data", ownGet.by(ReadsReplicas), Following | Unsynced, Redirect, Moved, 0},
+		{"an instance without a copy answers no read", get, replica | Unsynced, Refuse, NoCopy, 0},
 		{"it keeps a client that has dialed it", ownGet, replica, Redirect, Moved, 0},
 		{"but not one that would be redirected in a circle", ownGet.by(ByService), replica, Disconnect, Moved, 0},
 		{"allow-oom holds for the calls", Script{Flags: script.AllowOOM}.Calls(set.at(ScriptCall)), OutOfMemory, Run, 0, 0},

@@ -7,7 +7,7 @@ import (
 )
 
 // Reason is why a command does not run. Each reason is one bit, so a Reason can also be a set of reasons.
-type Reason uint32
+type Reason uint64
 
 // The reasons to refuse a command. If several reasons apply, a request gets the error of the first, as in Redis.
 const (
@@ -37,6 +37,7 @@ const (
 	StillLoading                         // the data set is being loaded
 	ScriptBusy                           // a script has run for longer than busy-reply-threshold
 	NoRoleToRead                         // a read, on an instance that has had no role since it started
+	NoCopy                               // a read, on an instance that is still waiting for its first snapshot
 	MayBeStale                           // a read in quorum mode, while another primary may have newer data
 	MonitorMode                          // a client in MONITOR may not access keys
 	ScriptMayNotWrite                    // a read-only script declares or tries a write
@@ -60,7 +61,7 @@ const (
 	// writeReasons are the reasons for which the server takes no writes.
 	writeReasons = wrongInstance | NoMemory | NoDisk | ReadOnly | NoQuorum | NoReplicas
 	// readReasons are the reasons for which the server's data may be too old to read.
-	readReasons = NoRoleToRead | MayBeStale
+	readReasons = NoRoleToRead | NoCopy | MayBeStale
 )
 
 // entries says how each Entry differs from a Request. Every reason that an entry does not waive applies.
@@ -91,7 +92,7 @@ func (e Entry) reported(reasons Reason) Reason {
 			break
 		}
 	}
-	return 1 << bits.TrailingZeros32(uint32(reasons))
+	return 1 << bits.TrailingZeros64(uint64(reasons))
 }
 
 // refusalReasons returns all reasons to refuse a command, without the reasons that its entry waives. Commands from the
@@ -169,6 +170,7 @@ func serverReasons(c Command, s State) Reason {
 		when(s.Any(Loading) && c.Flags&command.Loading == 0, StillLoading) |
 		when(s.Any(Busy) && c.Flags&command.AllowBusy == 0, ScriptBusy) |
 		when(reads && s.Any(Unassigned), NoRoleToRead) | // the data that the instance has loaded may be of any age
+		when(reads && s.Any(Unsynced) && s.Any(Managed), NoCopy) | // nil would say that a key does not exist
 		when(reads && s.Any(Unconfirmed), MayBeStale)
 }
 

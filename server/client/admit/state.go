@@ -43,7 +43,7 @@ const (
 	FailingOver     // after FAILOVER, the chosen replica has yet to accept the primary's role
 	ReadOnlyReplica // a replica without an operator, with replica-read-only
 	Stale           // the link to the primary is down, and replica-serve-stale-data is off
-	Unsynced        // a shard's replica whose first full resync is not complete
+	Unsynced        // an instance of a cluster, or a shard's replica, whose first full resync is not complete
 	Loading         // the data set is being loaded
 	Busy            // a script has run for longer than busy-reply-threshold
 	OutOfMemory     // above maxmemory, and eviction has failed

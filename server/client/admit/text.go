@@ -37,6 +37,7 @@ var texts = map[Reason]command.ReplyError{
 	LinkDown:     "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.",
 	StillLoading: ErrLoading,
 	NoRoleToRead: "MASTERDOWN This instance has not been given a role since it started, so its data may be old.",
+	NoCopy:       "MASTERDOWN This instance has not received the data yet. Try again when its first full resync is complete.",
 	MayBeStale:   "MASTERDOWN Another instance may be the primary by now, and have newer data. Connect again to reach the primary.",
 	// A client in MONITOR counts as a replica, as in Redis: the client could not tell replies from the commands that it
 	// is shown.
