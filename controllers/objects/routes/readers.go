@@ -18,6 +18,7 @@ type readable map[string]servedBy
 type servedBy struct {
 	boot   string    // of the process that served last
 	lostAt time.Time // when it was first seen not to serve any more; zero while it does
+	stale  bool      // see isStale
 }
 
 // lostLinkKept is how long readers are led to a replica that has lost its link. It says so at once, often before
@@ -27,7 +28,7 @@ type servedBy struct {
 const lostLinkKept = 2 * time.Second
 
 // keeps reports whether to lead readers to a replica, which serves or does not at this moment.
-func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
+func (r readable) keeps(m decide.Member, serves bool, lag time.Duration, now time.Time) bool {
 	if isTerminating(m) {
 		delete(r, m.Name)
 		return false
@@ -39,14 +40,34 @@ func (r readable) keeps(m decide.Member, serves bool, now time.Time) bool {
 	last := r[m.Name]
 	switch {
 	case serves:
-		last = servedBy{boot: boot}
+		last = servedBy{boot: boot, stale: isStale(lag, last.stale)}
 	case last.boot != boot:
 		return false
 	case last.lostAt.IsZero():
 		last.lostAt = now
 	}
 	r[m.Name] = last
-	return serves || now.Sub(last.lostAt) < lostLinkKept
+	return !last.stale && (serves || now.Sub(last.lostAt) < lostLinkKept)
+}
+
+// isStale reports whether a replica's answers are too old for readers. It stays so until its lag has halved, or else a
+// replica near the limit would rewrite the Services at every status.
+func isStale(lag time.Duration, was bool) bool {
+	return lag >= instance.StaleAfter || (was && lag >= instance.StaleAfter/2)
+}
+
+// lagOf is the age of the oldest write that a replica lacks, as the primary has last reported it; 0 if it has not.
+func (k Keeper) lagOf(m decide.Member) (lag time.Duration) {
+	primary, _ := k.Obs.Member(k.Cluster.Status.Primary)
+	if primary.View.Status == nil || m.View.Status == nil {
+		return 0
+	}
+	for _, link := range primary.View.Status.Replicas { // oldest first, so a replica that has reconnected counts by its new link
+		if link.InstanceID == m.View.Status.InstanceID {
+			lag = time.Duration(link.LagMillis) * time.Millisecond
+		}
+	}
+	return lag
 }
 
 func isTerminating(m decide.Member) bool {
@@ -60,7 +81,7 @@ func (k Keeper) readableBesides(successor string) []desired.Backend {
 	var staying, terminating []desired.Backend
 	for _, m := range k.Obs.Members {
 		served := k.Memory.readable[m.Name]
-		hasServed := m.View.Open() && served.boot == m.View.Status.BootID && served.lostAt.IsZero()
+		hasServed := m.View.Open() && served.boot == m.View.Status.BootID && served.lostAt.IsZero() && !served.stale
 		switch {
 		case !hasServed || m.Name == successor || m.Name == k.Proxying() || m.View.Status.Role != instance.RoleReplica:
 		case isTerminating(m):

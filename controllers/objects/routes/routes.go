@@ -70,7 +70,7 @@ func (k Keeper) Sync(ctx context.Context) error {
 		primary := m.Name == k.Cluster.Status.Primary
 		excluded := m.View.Status != nil && k.Cluster.Status.Consistency.Excludes(m.View.Status.InstanceID)
 		closesClients := m.Name == k.Proxying() // it cannot tell readers from writers that came late
-		readable := !primary && !excluded && k.Memory.readable.keeps(m, slices.Contains(serving, m.Name), k.Now())
+		readable := !primary && !excluded && k.Memory.readable.keeps(m, slices.Contains(serving, m.Name), k.lagOf(m), k.Now())
 		backends = append(backends, k.backend(m, primary, readable && !closesClients))
 	}
 	routes := desired.Route(backends)

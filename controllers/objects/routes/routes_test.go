@@ -43,15 +43,34 @@ func TestReadersStayWithAReplicaThatHasOnlyJustLostItsLink(t *testing.T) {
 		{"its pod is being deleted", change(func(m *decide.Member) { m.Pod.Deleting = true }), lost, false},
 	} {
 		replicas := readable{}
-		if replicas.keeps(as, false, testNow) {
+		if replicas.keeps(as, false, 0, testNow) {
 			t.Errorf("%s: readers were led there before it served", tt.name)
 		}
-		if !replicas.keeps(as, true, testNow) {
+		if !replicas.keeps(as, true, 0, testNow) {
 			t.Errorf("%s: readers were not led there while it served", tt.name)
 		}
-		replicas.keeps(as, false, lost)
-		if got := replicas.keeps(tt.m, false, tt.at); got != tt.want {
+		replicas.keeps(as, false, 0, lost)
+		if got := replicas.keeps(tt.m, false, 0, tt.at); got != tt.want {
 			t.Errorf("%s: readers are led there: %t, want %t", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestReadersAvoidAReplicaWhoseAnswersAreTooOld(t *testing.T) {
+	m, primary := replica(), replica()
+	m.View.Status.InstanceID, primary.Name = "a", "demo-2"
+	k := Keeper{Scope: &scope.Scope{}, Memory: &Memory{readable: readable{}}}
+	k.Cluster = &v1alpha1.LockstepCluster{}
+	k.Cluster.Status.Primary, k.Obs.Members = primary.Name, []decide.Member{m, primary}
+	for _, step := range []struct {
+		lagMillis int64
+		want      bool
+	}{{0, true}, {9500, true}, {10_000, false}, {80_000, false}, {5000, false}, {4500, true}, {9500, true}} {
+		primary.View.Status.Replicas = []instance.Replica{
+			{InstanceID: "a", LagMillis: step.lagMillis}, {InstanceID: "b", LagMillis: 99_000},
+		}
+		if got := k.Memory.readable.keeps(m, true, k.lagOf(m), testNow); got != step.want {
+			t.Errorf("with a lag of %d ms, readers are led there: %t", step.lagMillis, got)
 		}
 	}
 }
@@ -86,10 +105,10 @@ func TestReadersStayWithAnEvictedReplicaDuringASwitchover(t *testing.T) {
 		for _, name := range []string{"next", "a", "b"} {
 			m := replica()
 			m.Name, m.View.Status.Role = name, instance.RoleReplica
-			k.Memory.readable.keeps(m, true, testNow)
+			k.Memory.readable.keeps(m, true, 0, testNow)
 			m.Pod.Deleting = slices.Contains(tt.evicted, name)
 			if tt.synced {
-				k.Memory.readable.keeps(m, true, testNow)
+				k.Memory.readable.keeps(m, true, 0, testNow)
 			}
 			k.Obs.Members = append(k.Obs.Members, m)
 		}
