@@ -90,3 +90,13 @@ func FuzzReply(f *testing.F) {
 		_ = replying("+OK\r\n" + wire).Snapshot(io.Discard) // it must end
 	})
 }
+
+func TestTheOffsetIsReadOrAnError(t *testing.T) {
+	for wire, want := range map[string]int64{
+		"$45\r\nsecond_repl_offset:7\r\nmaster_repl_offset:42\r\n\r\n": 42, "$0\r\n\r\n": 0, "-NOPERM no\r\n": 0,
+	} {
+		if got, err := replying(wire).Offset(); got != want || (err == nil) != (want > 0) {
+			t.Errorf("%q gives %d, %v", wire, got, err)
+		}
+	}
+}

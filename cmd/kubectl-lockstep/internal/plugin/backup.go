@@ -92,6 +92,9 @@ func (p *plugin) download(ctx context.Context, c *v1alpha1.LockstepCluster, l lo
 		if err != nil {
 			return cmp.Or(awake(c), fmt.Errorf("%w; or name the primary with --instance", err))
 		}
+		if err := p.awaitWrites(ctx, c, l, replica.Name); err != nil {
+			return fmt.Errorf("%w; with --instance, the download has whatever that instance has now", cmp.Or(context.Cause(ctx), err))
+		}
 		l.instance = replica.Name
 	}
 	meter := p.meter()
@@ -106,4 +109,26 @@ func (p *plugin) download(ctx context.Context, c *v1alpha1.LockstepCluster, l lo
 	}
 	p.say("Done: %s, %s.", path, human.Bytes(meter.bytes))
 	return nil
+}
+
+// awaitWrites returns when a replica has all that the primary has now. The file may be the user's only way back.
+func (p *plugin) awaitWrites(ctx context.Context, c *v1alpha1.LockstepCluster, l login, replica string) error {
+	var goal int64
+	err := p.withConsole(ctx, c, l, func(primary *console.Console) (err error) {
+		goal, err = primary.Offset()
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("ask the primary for its offset: %w", err)
+	}
+	l.instance = replica
+	return p.withConsole(ctx, c, l, func(server *console.Console) error {
+		return p.poll(ctx, func() (lines []string, done bool, _ error) {
+			offset, err := server.Offset()
+			if offset < goal {
+				lines = []string{replica + " is catching up with the primary"}
+			}
+			return lines, offset >= goal, err
+		})
+	})
 }
