@@ -535,8 +535,8 @@ type ServicesSpec struct {
 	// +kubebuilder:default={}
 	// +optional
 	ReadWrite ServiceSpec `json:"readWrite,omitzero"`
-	// readOnly is the service NAME-ro, which routes to the ready replicas, or to the primary in a cluster of one
-	// instance.
+	// readOnly is the service NAME-ro, which routes to the ready replicas, or to the primary while there is
+	// none.
 	// +kubebuilder:default={}
 	// +optional
 	ReadOnly ServiceSpec `json:"readOnly,omitzero"`

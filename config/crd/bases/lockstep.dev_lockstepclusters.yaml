@@ -95,8 +95,7 @@ spec:
               access:
                 description: |-
                   access says who may connect. Closed: everybody needs a password, and the Secret NAME-app holds one for your
-                  applications. Open: everybody in the network may read and write everything. If unset, a new cluster is Closed,
-                  and one from before there were passwords stays as it is.
+                  applications. Open: everybody in the network may read and write everything. The default is Closed.
                 enum:
                 - Closed
                 - Open
@@ -3018,8 +3017,8 @@ spec:
                   readOnly:
                     default: {}
                     description: |-
-                      readOnly is the service NAME-ro, which routes to the ready replicas, or to the primary in a cluster of one
-                      instance.
+                      readOnly is the service NAME-ro, which routes to the ready replicas, or to the primary while there is
+                      none.
                     properties:
                       annotations:
                         additionalProperties:

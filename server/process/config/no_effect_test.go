@@ -35,7 +35,7 @@ var withoutEffect = []struct{ directives, reason string }{
 		"cluster-announce-client-tls-port cluster-compatibility-sample-ratio cluster-config-save-behavior cluster-databases " +
 		"cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-log-max-len cluster-slot-migration-write-pause-timeout " +
 		"slot-migration-max-failover-repl-bytes cluster-message-gossip-perc cluster-ping-interval cluster-slot-migration-max-archived-tasks " +
-		"cluster-slot-migration-sync-buffer-drain-timeout", "keys are not sharded over servers"},
+		"cluster-slot-migration-sync-buffer-drain-timeout", "shards have no cluster bus"},
 	{"aof_rewrite_cpulist bgsave_cpulist bio_cpulist disable-thp oom-score-adj oom-score-adj-values server_cpulist",
 		"these settings belong to whatever starts the process: a systemd unit, a pod"},
 	{"events-per-io-thread io-threads-do-reads max-new-connections-per-cycle max-new-tls-connections-per-cycle prefetch-batch-max-size lookahead io-threads-always-active",
