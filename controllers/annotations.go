@@ -44,7 +44,7 @@ func (p *pass) dropAnnotation(ctx context.Context, name string) error {
 
 // dropAcceptedLoss removes what a person has said about a primary that has come back since.
 func (p *pass) dropAcceptedLoss(ctx context.Context) error {
-	for _, name := range []string{v1alpha1.AnnotationAcceptLoss, v1alpha1.AnnotationPrimaryStopped} {
+	for _, name := range []string{v1alpha1.AnnotationAcceptLoss, v1alpha1.AnnotationPrimaryStopped, v1alpha1.AnnotationStartEmpty} {
 		if _, present := p.Cluster.Annotations[name]; !present {
 			continue
 		}

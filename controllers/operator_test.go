@@ -3,6 +3,7 @@ package controllers
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -218,12 +219,17 @@ func TestASwitchoverToThePrimarySaysThatNothingWasMoved(t *testing.T) {
 // TestAnAcceptedLossThatDidNotComeIsForgotten: it would have counted weeks later, when the same primary was lost.
 func TestAnAcceptedLossThatDidNotComeIsForgotten(t *testing.T) {
 	t.Parallel()
-	s := newScene(t)
-	s.create("demo", v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
-	s.annotate(v1alpha1.AnnotationAcceptLoss, fmt.Sprint(s.ready().Status.Epoch))
-	s.eventuallyEvent("LossNotNeeded", "nothing was lost")
-	if value, there := s.get("demo").Annotations[v1alpha1.AnnotationAcceptLoss]; there {
-		t.Errorf("the annotation is still %q", value)
+	for _, word := range []string{v1alpha1.AnnotationAcceptLoss, v1alpha1.AnnotationPrimaryStopped, v1alpha1.AnnotationStartEmpty} {
+		t.Run(path.Base(word), func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t)
+			s.create("demo", v1alpha1.LockstepClusterSpec{Durability: v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}})
+			s.annotate(word, fmt.Sprint(s.ready().Status.Epoch))
+			s.eventuallyEvent("LossNotNeeded", "nothing was lost")
+			if value, there := s.get("demo").Annotations[word]; there {
+				t.Errorf("the annotation is still %q", value)
+			}
+		})
 	}
 }
 

@@ -3,8 +3,8 @@ package v1alpha1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 const (
-	// AnnotationStartEmpty on a LockstepCluster that has lost all its data cancels the restore from its archive. Its
-	// value is status.recovery.epoch, so it never applies to another loss.
+	// AnnotationStartEmpty on a LockstepCluster that has lost all its data lets it go on empty, and cancels the restore from its
+	// archive. Its value is the epoch of the lost primary, so it never applies to another loss.
 	AnnotationStartEmpty = "lockstep.dev/start-empty"
 	// AnnotationSkipRestore on a LockstepCluster cancels the restore from its archive when a volume with older data is
 	// left: the cluster continues with that volume. Its value is status.recovery.epoch.

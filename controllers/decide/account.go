@@ -2,13 +2,14 @@ package decide
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
 // The account says for each instance what it may hold, what it can do, and until when it is expected back. An election draws the
-// account up once for each decision, and weigh.go reads nothing else about the instances.
+// account up once for each decision, and the rules of weigh.go cannot reach anything else about the instances.
 
 // unlimited is holding.most of an instance that may have acknowledged anything.
 const unlimited int64 = math.MaxInt64
@@ -20,6 +21,11 @@ type holding struct {
 	wasPrimary    bool
 	standing      Standing // as a candidate
 	offset        int64    // of an eligible candidate, with the heartbeats after its last write
+	isEmpty       bool     // it has loaded its data, and has none
+	storedEpoch   bool     // its disk has the election's epoch
+	outOfReach    bool     // it could be a candidate if it answered
+	busy          bool     // it would be a candidate if its clients left it time, and is not stuck in one command
+	keepsVolume   bool     // Kubernetes is not about to remove its volume
 	livedOn       bool     // its process has had a role, so no restart has cost it anything
 	statusPending bool     // the operator has yet to read its status stream
 
@@ -43,42 +49,52 @@ type holding struct {
 	answersBy time.Time // it is only slower than the others to answer the fence
 	loadsBy   time.Time // it has restarted, and loads its data
 	backBy    time.Time // it is away, and may come back
+
+	bootHeardAt time.Time // when its present process was first heard
 }
 
-// account has a holding for each member, and what is known of the old primary's last write.
+// account has a holding for each member, and what is known of the old primary.
 type account struct {
 	holdings []holding
 	old      holding
-	// end is the old primary's last write, by that instance's own word; unlimited without such a word.
-	end int64
-	// promisedEnd is the same for the writes that spec.durability keeps. Those are all in the AOF's file, so the word also
-	// counts if it comes from a new pod, which lacks what had waited in shared memory.
-	promisedEnd int64
+	end      lastWrite
+	// oldHasRestarted says that another process answers from the volume of a primary that no stored election replaces yet.
+	oldHasRestarted bool
+	// slowUntil is until when a silent old primary may only be slow; zero if anything shows that it has ended.
+	slowUntil time.Time
+	// saved is the last write of an old primary that has shut down in order, which is expected back with that data until savedBy.
+	saved   int64
+	savedBy time.Time
+}
+
+// of returns the holding of an instance; zero if there is none of that name.
+func (a account) of(name string) holding {
+	if i := slices.IndexFunc(a.holdings, func(h holding) bool { return h.name == name }); i >= 0 {
+		return a.holdings[i]
+	}
+	return holding{}
 }
 
 // drawUp returns the account of members that are fenced, or supposed to be.
 func (el election) drawUp(b Ballot, members []Member) account {
 	old := el.facts.oldPrimary()
-	from, _ := el.obs.Member(old.Name)
-	if supposed, _ := (Observation{Members: members}).Member(old.Name); supposed.heard() && !Stalled(supposed.View.Status, el.silence) {
-		from = supposed // a busy one could not obey a fence
-	}
-	a := account{end: old.lastWrite(from.View, b, false), promisedEnd: old.lastWrite(from.View, b, true)}
-	if f := el.status.Failover; f != nil && f.ElectedByConsent {
-		a.promisedEnd = unlimited // that primary may lack acknowledged writes, and a consent holds for one election only
-	}
+	a := account{end: el.lastWrite(b, members), slowUntil: el.slowUntil()}
 	for _, m := range members {
 		c := b.assess(m, true)
 		h := holding{name: m.Name, voter: m.Voter, wasPrimary: m.Name == old.Name, standing: c.Standing, offset: c.Offset}
 		h.livedOn, h.statusPending = h.standing.Eligible() && !restarted(m), m.verdictPending()
-		h.follows = m.heard() && m.View.Status.DiskVerdict() != instance.DiskHung
-		h.mayReturn = el.mayReturn(m, h.standing)
+		h.isEmpty, h.storedEpoch, h.bootHeardAt = holdsNothing(m), fencedAt(m, b.Epoch), m.View.BootHeardAt
+		h.busy = el.busyWithClients(b, m) && !Stalled(m.View.Status, el.silence)
+		h.follows, h.outOfReach = el.facts.usability(m) != unusable, el.outOfReach(m, h.standing)
+		h.mayReturn, h.keepsVolume = el.mayReturn(m, h.standing), m.Claim != ClaimDeleted
 		el.boundData(&h, b, m)
 		el.expect(&h, b, m)
-		if h.wasPrimary {
-			a.old = h
-		}
 		a.holdings = append(a.holdings, h)
+	}
+	a.old = a.of(old.Name)
+	a.saved, a.savedBy = el.savedUntil(a.old)
+	if st := el.primary.View.Status; el.primary.heard() {
+		a.oldHasRestarted = st.InstanceID == old.InstanceID && st.BootID != old.BootID
 	}
 	return a
 }
@@ -91,10 +107,13 @@ func (el election) boundData(h *holding, b Ballot, m Member) {
 	if seen != nil && seen.Offset != nil && b.standingOf(seen).Eligible() {
 		h.least = *seen.LastWriteOffset()
 	}
-	witness := b.forEvidence().assess(m, true) // an instance that may not be promoted is still evidence
-	h.most = unlimited
+	witness, hasTail := b.forEvidence().withTail(m) // an instance that may not be promoted is still evidence
+	if hasTail {
+		h.least = witness.Offset
+	}
+	h.most, h.answered = unlimited, witness.Standing.Eligible() || hasTail
 	switch {
-	case !witness.Standing.Eligible():
+	case !h.answered:
 		h.doubt = gap{kind: gapIneligible, standing: witness.Standing}
 	case m.View.rolledBack(b.Lineage):
 		h.doubt = gap{kind: gapRolledBack, bytes: m.View.Watermark.Offset - witness.Offset}
@@ -106,7 +125,6 @@ func (el election) boundData(h *holding, b Ballot, m Member) {
 	if h.most == unlimited && !h.wasPrimary {
 		h.most = max(h.least, el.mostAcknowledged(b, m))
 	}
-	h.answered = witness.Standing.Eligible()
 	switch {
 	case !h.answered:
 	case cannotStore(st) || b.diskHoldsUp(m):
@@ -159,36 +177,6 @@ func (el election) mostAcknowledged(b Ballot, m Member) int64 {
 	return most
 }
 
-// lastWrite is where the old primary's writes end; unlimited when that is not known. Its process says so after its role is over.
-// So does the next process, if that has loaded all that the old one had left, or with filesSuffice all that was in the AOF's file.
-func (old OldPrimary) lastWrite(v View, b Ballot, filesSuffice bool) int64 {
-	if st := lastStatusOf(v, old.BootID); st != nil && st.Offset != nil && (old.gaveUp(View{Status: st}) || Obeys(st, b.Epoch)) {
-		return *st.LastWriteOffset()
-	}
-	st := v.Status
-	if st == nil || st.InstanceID != old.InstanceID || st.BootID == old.BootID || st.Offset == nil || st.Loading != nil {
-		return unlimited
-	}
-	isIntact := st.Intact || (filesSuffice && st.FilesIntact)
-	if isIntact && !v.rolledBack(b.Lineage) && old.hasOwnData(v, b.Lineage) {
-		return *st.LastWriteOffset()
-	}
-	return unlimited
-}
-
-// hasOwnData reports whether a restarted old primary has at least the data that it was elected with. A process that has ended around
-// its promotion leaves data that ends exactly there. So may an old snapshot of the volume, which the watermark shows only if this
-// operator has heard that process.
-func (old OldPrimary) hasOwnData(v View, l Lineage) bool {
-	st := v.Status
-	standing := l.standingOf(st.InstanceID, st.History, *st.Offset)
-	if standing != StandingBefore {
-		return standing.Eligible()
-	}
-	wasNeverFollowed, wasWatched := l.ID == "", lastStatusOf(v, old.BootID) != nil
-	return *st.Offset == l.PreviousThrough && (wasNeverFollowed || wasWatched)
-}
-
 // mayReturn reports whether an instance is no candidate yet, but may become one with its data.
 func (el election) mayReturn(m Member, standing Standing) bool {
 	switch standing {
@@ -199,8 +187,10 @@ func (el election) mayReturn(m Member, standing Standing) bool {
 	if m.Name != el.facts.oldPrimary().Name {
 		return !knownEmpty(m) && m.Claim != ClaimLost
 	}
-	wentWithPod := m.Claim == ClaimEphemeral && endedHow(el.facts.oldPrimary(), el.obs.Members) != EndedUnknown
-	return !wentWithPod && !el.source.primaryVolumeIsLost()
+	// A primary that has only given its role up lives on, with its data.
+	proof := endedHow(el.facts.oldPrimary(), el.obs.Members)
+	livesOn := proof == EndedUnknown || (proof == EndedRole && !leaving(m) && m.View.Exit.Proof == EndedUnknown && !restarted(m))
+	return (livesOn || m.Claim != ClaimEphemeral) && !el.source.primaryVolumeIsLost()
 }
 
 // restarted reports whether the last process that was heard of an instance has had no role yet.

@@ -196,7 +196,7 @@ func TestTheManualListsEachRuleOfAnElection(t *testing.T) {
 	functions, _ := parsePackage(t)
 	for _, f := range functions {
 		isRule := f.receiver == "weighing" && f.Type.Params.NumFields() == 0 && types.ExprString(f.Type.Results.List[0].Type) == "*Step"
-		if isRule && !strings.Contains(string(page), "| `"+f.Name.Name+"` |") {
+		if isRule && f.Name.Name != "weigh" && !strings.Contains(string(page), "| `"+f.Name.Name+"` |") {
 			t.Errorf("the table of rules lacks %s", f.Name.Name)
 		}
 	}

@@ -102,7 +102,7 @@ func (fs facts) disksPreventQuorum() bool {
 // soundReplicas are the voters other than the primary that could lead or follow now.
 func (fs facts) soundReplicas() (sound []Member) {
 	for _, m := range fs.obs.Members {
-		if m.Voter && m.Name != fs.status.Primary && fs.isUp(m) && !leaving(m) && !diskIsDown(m.View.Status) {
+		if m.Voter && m.Name != fs.status.Primary && fs.usability(m) == usableNow {
 			sound = append(sound, m)
 		}
 	}

@@ -47,8 +47,9 @@
 //	revocation.go       whether the old primary can still take writes; lease.go: for how long
 //	acknowledgements.go when a replica has last acknowledged anything, and how much
 //	account.go          what each instance may hold and can do; expectation.go: until when it is expected back
+//	last_write.go       where the old primary's writes end; stakes.go: what an election has to keep
 //	weigh.go            every reason to wait for data, which docs/internals/elections.md lists; loss.go: the question to a person
-//	stale.go            who is stale; planned_offset.go: what a planned move has to keep
+//	stale.go            who is stale; tail.go: when an earlier primary leads again
 //	blocked_primary.go  when a primary is replaced that answers, but can accept no write
 //	floor.go            in a shard: who has the ledger on which its set relies
 //	first_primary.go    what stands in for the status when a cluster is created over old volumes

@@ -86,6 +86,9 @@ func (s Standing) Eligible() bool {
 	return s == StandingNewest || s == StandingSame || s == StandingBefore
 }
 
+// continuesLineage reports whether a chosen instance of this standing has the lineage up to its offset: see tail.go.
+func (s Standing) continuesLineage() bool { return s.Eligible() || s == StandingDiverged }
+
 // rank orders eligible standings: lineage before offset.
 func (s Standing) rank() int {
 	if s == StandingNewest {
@@ -151,7 +154,7 @@ func (b Ballot) forEvidence() Ballot {
 type Candidate struct {
 	Name     string
 	Standing Standing
-	Offset   int64 // bytes; of meaning when the standing is eligible
+	Offset   int64 // bytes; of meaning when the standing continues the lineage
 }
 
 // standingOf compares an instance's data, whose offset must be known, with the lineage and with the histories before that.

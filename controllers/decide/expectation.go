@@ -106,19 +106,36 @@ func (el election) loadsUntil(m Member, standing Standing) time.Time {
 	return time.Time{}
 }
 
-// savedUntil is until when an old primary is expected back that has shut down in order with writes beyond an offset; zero if it
-// has not. Its next process is heard before it has loaded that data.
-func (el election) savedUntil(old holding, beyond int64) time.Time {
+// savedUntil returns the last write of an old primary that has shut down in order, and until when that primary is expected back;
+// zero if it has not shut down so. Its next process is heard before it has loaded that data.
+func (el election) savedUntil(old holding) (saved int64, until time.Time) {
 	m, _ := el.obs.Member(old.name)
-	savedMore := func(st *instance.Status) bool {
-		return el.facts.oldPrimary().gaveUp(View{Status: st}) && st.Stopping && st.Offset != nil && *st.LastWriteOffset() > beyond
+	hasSaved := func(st *instance.Status) bool {
+		return el.facts.oldPrimary().gaveUp(View{Status: st}) && st.Stopping && st.Offset != nil
 	}
-	switch {
-	case m.Claim == ClaimEphemeral && (m.Pod.Deleting || m.Pod.UID != m.View.PodUID): // what it has saved goes with its pod
-	case savedMore(m.View.Status):
-		return m.View.HeardAt.Add(restartGrace)
-	case savedMore(m.View.LastBoot):
-		return old.loadsBy
+	switch v := m.View; {
+	case m.Claim == ClaimEphemeral && (m.Pod.Deleting || m.Pod.UID != v.PodUID): // what it has saved goes with its pod
+	case hasSaved(v.Status):
+		return *v.Status.LastWriteOffset(), v.HeardAt.Add(restartGrace)
+	case hasSaved(v.LastBoot):
+		return *v.LastBoot.LastWriteOffset(), old.loadsBy
 	}
-	return time.Time{}
+	return 0, time.Time{}
+}
+
+// lonePatience is how many times as long a silence may last when replacing the primary is
+// known to lose data. On a machine that many failovers keep busy, a new primary may be silent
+// for a second before its replicas have joined it.
+const lonePatience = 3
+
+// slowUntil is account.slowUntil.
+func (el election) slowUntil() time.Time {
+	v := el.primary.View
+	// Another process in its place keeps talking, so that this wait would never end.
+	isReplaced := v.Status == nil || v.Status.BootID != el.status.PrimaryBootID
+	hasEnded := v.Severed || v.SaidGoodBye || v.Failure == instance.FailureRefused || el.primary.Pod.State != PodRunning
+	if isReplaced || hasEnded {
+		return time.Time{}
+	}
+	return v.SilentSince().Add(lonePatience * el.silence)
 }

@@ -196,13 +196,20 @@ func (fs facts) wantedSync() int {
 // lossAccepted reports whether a person has accepted the loss of writes that only the old primary had. The annotation names the old
 // primary's epoch, so that the consent does not carry over to a later failover.
 func (fs facts) lossAccepted() bool {
-	return fs.cluster.Annotations[v1alpha1.AnnotationAcceptLoss] == strconv.FormatUint(fs.oldPrimary().Epoch, 10)
+	return fs.saysOfThisEpoch(v1alpha1.AnnotationAcceptLoss) || fs.saidToStartEmpty()
+}
+
+// saidToStartEmpty reports whether a person has accepted the loss of all data.
+func (fs facts) saidToStartEmpty() bool { return fs.saysOfThisEpoch(v1alpha1.AnnotationStartEmpty) }
+
+func (fs facts) saysOfThisEpoch(annotation string) bool {
+	return fs.cluster.Annotations[annotation] == strconv.FormatUint(fs.oldPrimary().Epoch, 10)
 }
 
 // saidToBeStopped reports whether a person has vouched that the old primary does not run. Like the consent to a loss, the word
 // holds for one epoch.
 func (fs facts) saidToBeStopped() bool {
-	return fs.cluster.Annotations[v1alpha1.AnnotationPrimaryStopped] == strconv.FormatUint(fs.oldPrimary().Epoch, 10)
+	return fs.saysOfThisEpoch(v1alpha1.AnnotationPrimaryStopped)
 }
 
 // resyncTarget names the replica that a person wants rebuilt; empty without a request.

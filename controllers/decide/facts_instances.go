@@ -26,6 +26,30 @@ func (fs facts) wanted() []string {
 	return names
 }
 
+// usability says whether an instance can take a role, and will stay.
+type usability int
+
+const (
+	unusable   usability = iota
+	usableSoon           // once it has loaded its data, or its volume is mounted again
+	usableNow
+)
+
+// usability is the one judge of whether an instance is of use as a replica or as a successor, whatever its data is.
+func (fs facts) usability(m Member) usability {
+	switch st := m.View.Status; {
+	case !m.heard() || fs.mustStop(m):
+		return unusable
+	case st.DiskIsShutDown():
+		return usableSoon
+	case leaving(m) || diskIsDown(st) || cannotStore(st):
+		return unusable
+	case st.Loading != nil:
+		return usableSoon
+	}
+	return usableNow
+}
+
 // canTakeOver reports whether a handover to an instance can be expected to work at once.
 func (fs facts) canTakeOver(m Member) bool { return fs.canSucceed(m) && *fs.lagOf(m) <= catchUp }
 
@@ -37,8 +61,7 @@ func (fs facts) canCatchUp(m Member) bool {
 
 // canSucceed reports whether nothing but its lag could keep a replica from taking over.
 func (fs facts) canSucceed(m Member) bool {
-	stays := !leaving(m) && !fs.mustStop(m) && !diskIsDown(m.View.Status)
-	if m.Name == fs.status.Primary || !stays || !fs.linked(m) || fs.lagOf(m) == nil {
+	if m.Name == fs.status.Primary || fs.usability(m) != usableNow || !fs.linked(m) || fs.lagOf(m) == nil {
 		return false
 	}
 	return !fs.excluded(m) && unfitForFloor(m.View.Status, fs.cluster.SlotFloor()) == ""

@@ -92,7 +92,7 @@ func (el election) elect(reason v1alpha1.FailoverReason, target string, since ti
 		}
 		return *wait
 	}
-	if wait := el.weigh(ballot, best, supposed); wait != nil {
+	if wait := el.weighing(ballot, best, supposed).weigh(); wait != nil {
 		return *wait
 	}
 	return step
@@ -107,7 +107,14 @@ func (el election) successor(b Ballot, members []Member) (best Candidate, wait *
 	if !ok && anyBelowFloor(all) && el.floorIsLost(b, all, members) {
 		best, all, ok = b.withAnyLedger().choose(members, true)
 	}
+	// The name in the annotation may be left over from a switchover. So it outranks another instance only if a full resync from that
+	// instance would replace what the person wants to keep.
+	named, isNamed := el.source.chosenByPerson(members, b.Epoch, true)
 	if ok {
+		best = b.orLongerTail(best, members)
+		if isNamed && !el.source.keepsDataOf(best.Name, named.Name) {
+			best = asLastResort(b, named.Name, members)
+		}
 		return best, nil
 	}
 	members = slices.DeleteFunc(slices.Clone(members), el.source.originWouldWipe)
@@ -115,18 +122,17 @@ func (el election) successor(b Ballot, members []Member) (best Candidate, wait *
 	if m, _ := el.obs.Member(instead.Name); b.excludes(m) {
 		instead = Bootstrap{}
 	}
-	// The name in the annotation may be left over from a switchover, so it does not outrank an instance that has all the data.
-	if named, isNamed := el.source.chosenByPerson(members, b.Epoch, true); isNamed && instead.Name == "" {
+	if isNamed && !el.source.keepsDataOf(instead.Name, named.Name) {
 		instead = named
 	}
 	if instead.Name == "" {
-		instead.Name = el.source.migrationSubstitute(slices.DeleteFunc(members, b.excludes), b.Epoch)
+		instead.Name = el.source.migrationSubstitute(slices.DeleteFunc(slices.Clone(members), b.excludes), b.Epoch)
 	}
 	if instead.Name == "" {
 		step := el.awaitCandidate(instead, all)
 		return best, &step
 	}
-	return Candidate{Name: instead.Name, Standing: StandingUnrelated}, nil
+	return asLastResort(b, instead.Name, members), nil
 }
 
 // supposeFenced is what the members would look like if all that are in touch had been
@@ -249,7 +255,7 @@ func (el election) decideElection(f *v1alpha1.FailoverProgress) Step {
 func (el election) chooseSuccessor(ballot Ballot, r Revocation) Step {
 	best, wait := el.successor(ballot, el.obs.Members)
 	if wait == nil {
-		wait = el.weigh(ballot, best, el.obs.Members)
+		wait = el.weighing(ballot, best, el.obs.Members).weigh()
 	}
 	if wait != nil {
 		return *wait

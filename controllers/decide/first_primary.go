@@ -39,7 +39,7 @@ func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 		return Step{Kind: StepWait, Why: WhyNoCandidate, reason: waitOnlyWrongData{chosen.Name}}
 	}
 	if risk := el.firstPrimaryMayLose(chosen); risk != nil {
-		return el.wouldLose(risk)
+		return wouldLose(risk, el.now.Add(el.silence))
 	}
 	return el.commit(chosen.Name, "", EndedUnknown)
 }

@@ -15,6 +15,27 @@ func (ds dataSource) chosenByPerson(members []Member, epoch uint64, fenced bool)
 	return mostComplete(members[i : i+1]), true
 }
 
+// keepsDataOf reports whether an instance's data would survive if another one led. leader may be empty, for nobody.
+func (ds dataSource) keepsDataOf(leader, name string) bool {
+	first, exists := ds.obs.Member(leader)
+	m, _ := ds.obs.Member(name)
+	if !exists || first.View.Status == nil || first.View.Status.Offset == nil {
+		return false
+	}
+	st := m.View.Status
+	isPartOfLineage := ds.lineage.standingOf(st.InstanceID, st.History, *st.Offset).Eligible() && *st.Offset <= *first.View.Status.Offset
+	return !hasContent(st) || isPartOfLineage || sharesHistory(first.View.Status, st)
+}
+
+// asLastResort returns the candidate for an instance that is to lead although it is not eligible.
+func asLastResort(b Ballot, name string, members []Member) Candidate {
+	m, _ := (Observation{Members: members}).Member(name)
+	if c, hasTail := b.withTail(m); hasTail || c.Standing.Eligible() {
+		return c
+	}
+	return Candidate{Name: name, Standing: StandingUnrelated}
+}
+
 // mayBeLastResort reports whether a person may name an instance, whatever its history. Nobody may while the status is older than
 // the instances, because an unreachable instance may then be a primary whose lease no election has ended.
 func (ds dataSource) mayBeLastResort(m Member) bool {

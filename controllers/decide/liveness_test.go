@@ -24,10 +24,11 @@ var mayReadStatusAge = map[string]string{
 
 	"election.judgeHeard":           "sets the time of the next reconcile",
 	"election.awaitVerdict":         "sets the time of the next reconcile",
-	"election.judgeSilent":          "delays an election after the verdict, and dates the loss",
+	"election.judgeSilent":          "dates the loss",
 	"election.veto":                 "chooses between waiting for a replica and asking it",
 	"election.hearsOnlyThePastFrom": "orders two events",
 	"election.savedUntil":           "bounds the wait for a primary that has shut down",
+	"election.slowUntil":            "delays an election after the verdict",
 	"election.loadsUntil":           "bounds the wait for a restarted instance",
 	"facts.listenedLongEnough":      "delays a deletion after the verdict",
 	"severedFromReplica":            "orders two events",

@@ -1,5 +1,7 @@
 package decide
 
+import "time"
+
 // The two ends of a wait for a person: the question, and a consent that has become needless. weigh.go says when to ask.
 
 // lossAverted reports whether a person has given the primary up, and the primary has come back instead. The consent
@@ -11,6 +13,6 @@ func (el election) lossAverted(step Step) bool {
 
 // wouldLose returns the step of an election that could lose writes: a wait until enough instances are back, or a person accepts the
 // loss.
-func (el election) wouldLose(risk waitReason) Step {
-	return Step{Kind: StepWait, Why: WhyWouldLose, Until: el.now.Add(el.silence), reason: risk}
+func wouldLose(risk waitReason, lookAgain time.Time) Step {
+	return Step{Kind: StepWait, Why: WhyWouldLose, Until: lookAgain, reason: risk}
 }

@@ -132,8 +132,8 @@ func TestAReplicaOfAnyEarlierHistoryIsACandidate(t *testing.T) {
 	checkElections(t, thriceAlone, acceptLossOfEpoch1+" lockstep.dev/switchover-to=demo-2", []electionCase{
 		{"it holds a prefix", unchanged, "demo-2"},
 		{"up to the fork", func(_ cluster, o *Observation) { o.Members[2].View.Status.Offset = new(int64(2000)) }, "demo-3"},
-		{"not beyond the fork", func(_ cluster, o *Observation) { o.Members[2].View.Status.Offset = new(int64(2001)) }, "demo-2"},
-		{"nor beyond a later fork that went further back", func(c cluster, _ *Observation) { c.Status.Ancestors[1].Through = 899 }, ""},
+		{"and with a tail", func(_ cluster, o *Observation) { o.Members[2].View.Status.Offset = new(int64(2001)) }, "demo-3"},
+		{"not beyond a later fork that went further back", func(c cluster, _ *Observation) { c.Status.Ancestors[1].Through = 899 }, ""},
 		{"nor by a list that leads to another history", func(c cluster, _ *Observation) { c.Status.Ancestors[2].Through = 3999 }, ""},
 		{"a history that the list has forgotten needs a person", forgotten, ""},
 		{"who has to accept the loss", func(c cluster, o *Observation) {

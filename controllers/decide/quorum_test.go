@@ -85,9 +85,12 @@ func TestQuorumWritesSurvive(t *testing.T) {
 		{"not when a replica takes a full copy", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			o.Members[2].View.Status.Offset = nil
 		}, StepWait, "demo-3 is loading"},
-		{"not when a replica holds what the cluster has left behind", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+		{"when a replica has lived on with a tail, and so has acknowledged nothing", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			o.Members[2].View.Status.History.ReplicationID = "G"
-		}, StepWait, "demo-3 holds data that the lost primary did not have"},
+		}, StepElect, ""},
+		{"not when it has restarted with that tail", func(_ *v1alpha1.LockstepCluster, o *Observation) {
+			o.Members[2].View.Status.History.ReplicationID, o.Members[2].View.Status.CaughtUp = "G", false
+		}, StepWait, "demo-3 was restarted"},
 		{"when each write is on both replicas, one is enough", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			c.Status.SyncReplicas = 2
 			restartedWithLess(&o.Members[2])

@@ -36,6 +36,18 @@ func (ds dataSource) losesAll(choice *Choice) bool {
 	return hadOwnData && choiceIsEmpty && !choice.Standing.Eligible()
 }
 
+// startsEmptyByConsent reports whether the loss of all data needs a person, who has not answered yet. Without volumes that loss is
+// expected, and an archive or an origin brings the data back. A shard before its first slots has had nothing to lose, and neither has
+// a primary that is back with all its writes, and has none.
+func (ds dataSource) startsEmptyByConsent() bool {
+	old, _ := ds.obs.Member(ds.facts.oldPrimary().Name)
+	st := old.View.Status
+	wasEmpty := st != nil && st.InstanceID == ds.facts.oldPrimary().InstanceID && st.Intact && !old.View.rolledBack(ds.lineage)
+	hadData := !wasEmpty && !ds.cluster.AwaitsFirstSlots()
+	getsDataBack := ds.facts.followsOrigin() || ds.healsFromArchive()
+	return hadData && !getsDataBack && !ds.cluster.Spec.Storage.Ephemeral && !ds.facts.saidToStartEmpty()
+}
+
 // isRestoreTarget reports whether an instance is to restore the cluster's own archive.
 func (ds dataSource) isRestoreTarget(m Member) bool {
 	return desired.HealingSeed(ds.cluster, m.Name) != ""

@@ -125,7 +125,7 @@ func TestAVolumeThatComesBackEndsTheRestore(t *testing.T) {
 
 func TestACacheGoesOnEmptyAndSaysSo(t *testing.T) {
 	s := settingWith(allVolumesLost)
-	s.Spec.Backup = nil
+	s.Spec.Backup, s.Spec.Storage.Ephemeral = nil, true
 	if s.take(t, StepCommit); s.Status.Recovery.Phase != v1alpha1.RecoveryStartedEmpty {
 		t.Errorf("the report is %+v", s.Status.Recovery)
 	}

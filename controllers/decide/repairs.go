@@ -56,10 +56,15 @@ func (uk upkeep) nextBackedOff() *PodDeletion {
 
 // sharedMemoryIsSpare reports whether the acknowledged writes in the pod of a server that has exited are elsewhere too.
 func (uk upkeep) sharedMemoryIsSpare(exited Member) bool {
-	old := uk.facts.oldPrimary().Name
-	// In mode Quorum, the primary's replies wait for the AOF's file. What it has received as a replica has not waited.
-	fileHasAll := uk.facts.keepsQuorum() && (exited.Name != old || !uk.lineage.takeoverMayBeInMemory(exited.View.Status))
-	if uk.facts.primaryActs() || fileHasAll {
+	primary := uk.facts.oldPrimary()
+	old := primary.Name
+	// In mode Quorum, the primary's replies wait for the AOF's file. What it has received as a replica has not waited. A replica can
+	// rely on that file only once the primary is back with it.
+	fileHasAll := !uk.lineage.takeoverMayBeInMemory(exited.View.Status)
+	if m, _ := uk.obs.Member(old); exited.Name != old {
+		fileHasAll = m.heard() && primary.isBackWithAllWrites(m.View, uk.lineage, true)
+	}
+	if uk.facts.primaryActs() || (uk.facts.keepsQuorum() && fileHasAll) {
 		return true
 	}
 	return slices.ContainsFunc(uk.obs.Members, func(m Member) bool {

@@ -113,8 +113,11 @@ func (el election) judgeSilent() Step {
 	if step, vetoed := el.veto(); vetoed && !isDrained {
 		return step
 	}
-	if until := v.SilentSince().Add(lonePatience * el.silence); until.After(el.now) && el.onlyPrimaryHasAllWrites() {
-		return Step{Kind: StepWait, Why: WhyListening, Until: until, reason: waitLonePrimarySilent{}}
+	ballot, supposed := el.ballot(el.nextEpoch(), el.status.Primary, ""), el.supposeFenced(el.nextEpoch())
+	if best, _, ok := ballot.choose(supposed, true); ok {
+		if step := el.weighing(ballot, best, supposed).awaitSilentPrimary(); step != nil {
+			return *step
+		}
 	}
 	since := v.SilentSince()
 	if v.LostAt.After(since) {
@@ -137,25 +140,6 @@ func (el election) awaitVerdict() Step {
 func (el election) exitProved() bool {
 	proof := endedHow(el.facts.oldPrimary(), el.obs.Members)
 	return proof == EndedKernel || proof == EndedContainer
-}
-
-// lonePatience is how many times as long a silence may last when replacing the primary is
-// known to lose data. On a machine that many failovers keep busy, a new primary may be silent
-// for a second before its replicas have joined it.
-const lonePatience = 3
-
-// onlyPrimaryHasAllWrites reports whether a primary that is silent, and not known to have ended, has
-// reported more than any candidate holds.
-func (el election) onlyPrimaryHasAllWrites() bool {
-	v := el.primary.View
-	known := knownOffset(v, el.status.PrimaryBootID)
-	// Another process in its place keeps talking, so that this wait would never end.
-	if known == nil || v.Status.BootID != el.status.PrimaryBootID || v.Severed || v.SaidGoodBye ||
-		v.Failure == instance.FailureRefused || el.primary.Pod.State != PodRunning {
-		return false
-	}
-	best, _, ok := el.ballot(el.nextEpoch(), el.status.Primary, "").choose(el.supposeFenced(el.nextEpoch()), true)
-	return ok && best.Offset < *known
 }
 
 // suspect reports whether the socket or Kubernetes has given evidence that the primary is lost.

@@ -139,11 +139,11 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	f := st.Failover
 	f.Phase = v1alpha1.FailoverPromoting
 	rp := newReport(c, obs, now)
-	if kept := rp.election.offsetToKeep(); kept != nil {
+	if kept := rp.election.lastWrite(rp.election.ballot(step.Epoch, f.From, ""), rp.obs.Members).ofPlannedMove; kept != nil {
 		f.KeepOffset = new(min(*kept, offset)) // a person may have accepted the loss of the rest
 	}
 	f.ElectedByConsent = rp.facts.lossAccepted()
-	f.AcknowledgedWritesKept = rp.facts.keepsQuorum() && !f.ElectedByConsent && choice.Standing.Eligible() &&
+	f.AcknowledgedWritesKept = rp.facts.keepsQuorum() && !f.ElectedByConsent && choice.Standing.continuesLineage() &&
 		f.LostBefore == nil && !f.LostBeforeUnknown
 	st.Ancestors, st.Recovery, st.SlotFloor = rp.source.ancestorsAfter(choice), rp.recoveryAfter(choice), floorAfter(c, choice)
 	f.Candidate, f.CandidateInstanceID, f.CandidateOffset = choice.Name, choice.InstanceID, &offset

@@ -133,6 +133,7 @@ type (
 		holders int   // the fewest voters that hold an acknowledged write
 		gaps    []gap // one gapAhead, or at least as many gaps of other kinds as there are holders
 	}
+	waitAllDataLost struct{}
 	// waitFirstWouldLose is the same for the volumes of an earlier cluster.
 	waitFirstWouldLose struct {
 		best     string

@@ -3,36 +3,26 @@ package decide
 import (
 	"slices"
 	"time"
-
-	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
 // weighing holds the best candidate against the account of all instances. Each reason to hold a failover up for the sake of data
 // is one of its rules. docs/internals/elections.md has them as a table, and says what ends each wait.
 type weighing struct {
 	account
-	el     election
-	ballot Ballot
-	best   Candidate
-	// accepted says that a person has accepted the loss, and chosen that a person wants best now, whatever others may bring.
-	accepted, chosen bool
+	stakes
+	best Candidate
 }
 
 // weigh returns the step that waits or asks, or nil if the best candidate may be promoted. The first rule that objects wins.
 //
 // Before an election is stored, the old primary may still serve, and the operator has fenced nobody. The only question is then
 // whether the election could end, so the rules that a stored election needs are left out.
-func (el election) weigh(b Ballot, best Candidate, members []Member) *Step {
-	accepted := el.facts.lossAccepted()
-	w := weighing{
-		account: el.drawUp(b, members), el: el, ballot: b, best: best,
-		accepted: accepted, chosen: accepted || (b.OnlyTarget && best.Name == el.facts.switchoverTarget()),
-	}
+func (w weighing) weigh() *Step {
 	rules := []func() *Step{
-		w.awaitAnswers, w.awaitTarget, w.keepPromise, w.keepBlockedPrimary, w.keepPlannedMove, w.loseNothingInVain,
+		w.awaitAnswers, w.awaitTarget, w.keepFromStartingEmpty, w.keepPromise, w.keepBlockedPrimary, w.keepPlannedMove, w.loseNothingInVain,
 		w.awaitFresherData, w.awaitSavedData, w.awaitRestarts, w.awaitStoredEpoch,
 	}
-	if !el.status.Failover.Electing() {
+	if !w.isStored {
 		rules = []func() *Step{w.keepPromise, w.keepBlockedPrimary, w.awaitRestartsFirst}
 	}
 	for _, rule := range rules {
@@ -44,22 +34,22 @@ func (el election) weigh(b Ballot, best Candidate, members []Member) *Step {
 }
 
 func (w weighing) reaches(offset int64) bool {
-	return w.best.Standing.Eligible() && w.best.Offset >= offset
+	return w.best.Standing.continuesLineage() && w.best.Offset >= offset
 }
 
 // losesNothing reports whether the best candidate has every acknowledged write. In mode Quorum, keepPromise has made sure of that.
-func (w weighing) losesNothing() bool { return w.reaches(w.end) || w.el.facts.keepsQuorum() }
+func (w weighing) losesNothing() bool { return w.reaches(w.end.byOwnWord) || w.keepsQuorum }
 
 func (w weighing) isAhead(h holding) bool {
 	return h.least > w.best.Offset && w.best.Standing != StandingNewest
 }
 
 // ask is a wait that lasts until instances are back, or a person accepts the loss.
-func (w weighing) ask(risk waitReason) *Step { return new(w.el.wouldLose(risk)) }
+func (w weighing) ask(risk waitReason) *Step { return new(wouldLose(risk, w.now.Add(w.silence))) }
 
 // waitUntil is a wait that ends by itself; nil if it is over.
 func (w weighing) waitUntil(until time.Time, reason waitReason) *Step {
-	if !until.After(w.el.now) {
+	if !until.After(w.now) {
 		return nil
 	}
 	return &Step{Kind: StepWait, Why: WhyRestart, Until: until, reason: reason}
@@ -73,7 +63,7 @@ func (w weighing) awaitAnswers() *Step {
 		}
 	}
 	for _, h := range w.holdings {
-		if !h.wasPrimary && h.least > w.best.Offset && h.answersBy.After(w.el.now) {
+		if !h.wasPrimary && h.least > w.best.Offset && h.answersBy.After(w.now) {
 			return &Step{Kind: StepWait, Why: WhyHeldMore, reason: waitHeldMore{h.name, w.best.Name}}
 		}
 	}
@@ -83,16 +73,33 @@ func (w weighing) awaitAnswers() *Step {
 // awaitTarget waits for the target of a planned move, if with the best candidate the same move would be due again at once.
 // Nobody knows when one long command ends, so that is not waited for.
 func (w weighing) awaitTarget() *Step {
-	f := w.el.status.Failover
-	if f.Reason != v1alpha1.FailoverSwitchover && w.best.Name != f.From {
+	target := w.of(w.target)
+	wouldMoveAgain := w.isSwitchover || w.best.Name == w.old.name
+	if !wouldMoveAgain || !target.busy || !target.answersBy.After(w.now) {
 		return nil
 	}
-	target, _ := w.el.obs.Member(w.ballot.Target)
-	isExpected := slices.ContainsFunc(w.holdings, func(h holding) bool { return h.name == target.Name && h.answersBy.After(w.el.now) })
-	if !isExpected || !w.el.busyWithClients(w.ballot, target) || Stalled(target.View.Status, w.el.silence) {
+	return &Step{Kind: StepWait, Why: WhyTargetBusy, reason: waitTargetBusy{target.name}}
+}
+
+// awaitSilentPrimary puts an election off while a silent primary may only be slow, and has reported more than any candidate holds.
+func (w weighing) awaitSilentPrimary() *Step {
+	if w.end.reported == nil || w.best.Offset >= *w.end.reported || !w.slowUntil.After(w.now) {
 		return nil
 	}
-	return &Step{Kind: StepWait, Why: WhyTargetBusy, reason: waitTargetBusy{target.Name}}
+	return &Step{Kind: StepWait, Why: WhyListening, Until: w.slowUntil, reason: waitLonePrimarySilent{}}
+}
+
+// keepFromStartingEmpty lets no cluster with volumes replace its data with nothing unasked (G10).
+func (w weighing) keepFromStartingEmpty() *Step {
+	if !w.asksToStartEmpty() {
+		return nil
+	}
+	return w.ask(waitAllDataLost{})
+}
+
+// asksToStartEmpty reports whether all data is lost, and only a person may let the cluster go on without that data.
+func (w weighing) asksToStartEmpty() bool {
+	return w.startsEmptyByConsent && !w.best.Standing.continuesLineage() && w.of(w.best.Name).isEmpty
 }
 
 // keepPromise upholds mode Quorum and durability.maxLoss (G4, G13). quorum.go explains the promise.
@@ -100,13 +107,13 @@ func (w weighing) awaitTarget() *Step {
 // Each write that the promise keeps is on promised+1 voters. A gap is a voter that may have, or may have acknowledged, a write that
 // the best candidate lacks. With at most promised gaps, one holder of each write is no gap, so the best candidate has the write.
 func (w weighing) keepPromise() *Step {
-	if !w.el.facts.keepsPromise() || w.accepted {
+	if !w.keepsPromise || w.accepted || w.asksToStartEmpty() {
 		return nil
 	}
-	promised, gaps := w.el.status.PromisedReplicas(), w.gaps()
+	promised, gaps := w.promised, w.gaps()
 	overlooked := slices.IndexFunc(gaps, func(g gap) bool { return g.kind == gapAhead })
 	switch {
-	case w.reaches(w.promisedEnd), len(gaps) <= promised && overlooked < 0:
+	case w.reaches(w.end.byFiles), len(gaps) <= promised && overlooked < 0:
 		return nil
 	case overlooked >= 0:
 		return w.ask(waitWouldLose{best: w.best.Name, gaps: gaps[overlooked : overlooked+1]})
@@ -134,11 +141,10 @@ func (w weighing) gaps() (gaps []gap) {
 
 // keepBlockedPrimary lets no replica replace a running primary at a loss that nothing bounds (G17).
 func (w weighing) keepBlockedPrimary() *Step {
-	isBlocked := w.ballot.passedOver != "" || w.el.replacesBlockedPrimary()
-	if !isBlocked || w.el.facts.keepsPromise() || w.accepted || w.reaches(w.end) {
+	if !w.replacesBlocked || w.keepsPromise || w.accepted || w.reaches(w.end.byOwnWord) {
 		return nil
 	}
-	if name := w.returningWith(w.end); name != "" {
+	if name := w.returningWith(w.end.byOwnWord); name != "" {
 		return w.ask(waitBlockedHasMore{name, w.best.Name})
 	}
 	return nil
@@ -148,8 +154,7 @@ func (w weighing) keepBlockedPrimary() *Step {
 // when there is none.
 func (w weighing) returningWith(offset int64) string {
 	for _, h := range w.holdings {
-		m, _ := w.el.obs.Member(h.name)
-		if (h.wasPrimary || h.mayHold(offset)) && h.mayReturn && m.Claim != ClaimDeleted {
+		if (h.wasPrimary || h.mayHold(offset)) && h.mayReturn && h.keepsVolume {
 			return h.name
 		}
 	}
@@ -158,8 +163,8 @@ func (w weighing) returningWith(offset int64) string {
 
 // keepPlannedMove waits without a limit for the writes of a primary that somebody has asked to move (G9).
 func (w weighing) keepPlannedMove() *Step {
-	kept := w.el.offsetToKeep()
-	if kept == nil || w.reaches(*kept) || w.el.facts.keepsQuorum() || w.chosen {
+	kept := w.end.ofPlannedMove
+	if kept == nil || w.reaches(*kept) || w.keepsQuorum || w.chosen {
 		return nil
 	}
 	if name := w.returningWith(*kept); name != "" {
@@ -170,31 +175,27 @@ func (w weighing) keepPlannedMove() *Step {
 
 // loseNothingInVain waits for the old primary if the successor might lack writes, and could accept none without it (G15).
 func (w weighing) loseNothingInVain() *Step {
-	if known := w.el.lastWriteOfRole(); w.losesNothing() || w.chosen || !w.old.mayReturn || (known != nil && w.reaches(*known)) {
+	if w.losesNothing() || w.chosen || !w.old.mayReturn || w.reaches(w.end.byHandover) {
 		return nil
 	}
 	followers := 0
 	for _, h := range w.holdings {
 		followers += oneIf(h.follows && !h.wasPrimary && h.name != w.best.Name)
 	}
-	if needed := w.el.facts.replicasForWrites(); followers < needed {
-		return w.ask(waitSuccessorAlone{w.best.Name, needed})
+	if followers < w.replicasForWrites {
+		return w.ask(waitSuccessorAlone{w.best.Name, w.replicasForWrites})
 	}
 	return nil
 }
 
 // awaitFresherData keeps a stale candidate from replacing an instance that has more, and is expected back (G14).
 func (w weighing) awaitFresherData() *Step {
-	from, _ := w.el.obs.Member(w.old.name)
-	threshold := staleBelow(w.el.status, from.View, w.el.facts.oldPrimary().BootID)
-	isStale := (w.best.Standing == StandingSame || w.best.Standing == StandingBefore) && w.best.Offset < threshold
-	if !isStale || w.chosen || w.el.facts.keepsQuorum() {
+	isStale := w.best.Standing.continuesLineage() && w.best.Standing != StandingNewest && w.best.Offset < w.end.staleBelow
+	if !isStale || w.chosen || w.keepsQuorum {
 		return nil
 	}
-	if known := w.el.status.Failover.FromOffset; known != nil {
-		threshold = max(threshold, *known)
-	}
-	if step := w.waitUntil(w.old.backBy, waitStaleCandidate{w.old.name, w.best.Name, threshold - w.best.Offset}); step != nil {
+	lacking := max(w.end.staleBelow, w.end.stored) - w.best.Offset
+	if step := w.waitUntil(w.old.backBy, waitStaleCandidate{w.old.name, w.best.Name, lacking}); step != nil {
 		return step
 	}
 	for _, h := range w.holdings {
@@ -210,10 +211,10 @@ func (w weighing) awaitFresherData() *Step {
 
 // awaitSavedData waits for an old primary that was told to end, found no complete successor, and has saved all of its data.
 func (w weighing) awaitSavedData() *Step {
-	if w.accepted {
+	if w.accepted || w.saved <= w.best.Offset {
 		return nil
 	}
-	return w.waitUntil(w.el.savedUntil(w.old, w.best.Offset), waitSavedMore{w.best.Name})
+	return w.waitUntil(w.savedBy, waitSavedMore{w.best.Name})
 }
 
 // awaitRestarts waits for the other voters if the best candidate has restarted too: after all were killed at once, the first one
@@ -225,7 +226,6 @@ func (w weighing) awaitRestarts() *Step {
 	if !w.best.Standing.Eligible() || w.losesNothing() || w.chosen || isOrdinary {
 		return nil
 	}
-	first, _ := w.el.obs.Member(w.best.Name)
 	for _, h := range w.holdings {
 		if !h.voter || (!h.wasPrimary && w.reaches(h.most)) {
 			continue
@@ -233,9 +233,8 @@ func (w weighing) awaitRestarts() *Step {
 		if step := w.waitUntil(h.loadsBy, waitStillLoading{h.name, w.best.Name}); step != nil {
 			return step
 		}
-		m, _ := w.el.obs.Member(h.name)
-		step := w.waitUntil(first.View.BootHeardAt.Add(restartGrace), waitStillAway{h.name, w.best.Name})
-		if step != nil && w.el.outOfReach(m, h.standing) {
+		step := w.waitUntil(w.of(w.best.Name).bootHeardAt.Add(restartGrace), waitStillAway{h.name, w.best.Name})
+		if step != nil && h.outOfReach {
 			return step
 		}
 	}
@@ -245,37 +244,34 @@ func (w weighing) awaitRestarts() *Step {
 // awaitStoredEpoch commits no candidate that alone has the last writes before its disk has stored the epoch. If that disk hung, the
 // next election would know only this candidate as the old primary, and could not keep the promise without a person.
 func (w weighing) awaitStoredEpoch() *Step {
-	best, _ := w.el.obs.Member(w.best.Name)
-	if !w.el.facts.keepsPromise() || w.accepted || !w.best.Standing.Eligible() || fencedAt(best, w.ballot.Epoch) {
+	best := w.of(w.best.Name)
+	if !w.keepsPromise || w.accepted || !w.best.Standing.Eligible() || best.storedEpoch {
 		return nil
 	}
 	hasStandIn := slices.ContainsFunc(w.holdings, func(h holding) bool {
-		return h.name != best.Name && h.standing.Eligible() && h.offset >= *best.View.Status.LastWriteOffset()
+		return h.name != best.name && h.standing.Eligible() && h.offset >= best.least
 	})
 	if hasStandIn {
 		return nil
 	}
-	return &Step{Kind: StepWait, Why: WhyHeldMore, reason: waitEpochUnstored{best.Name}}
+	return &Step{Kind: StepWait, Why: WhyHeldMore, reason: waitEpochUnstored{best.name}}
 }
 
 // awaitRestartsFirst puts an election off if another process answers in the primary's place, and voters that are not ready yet
 // may have more than the best candidate. Nobody serves then, so nothing is gained by fencing early.
 func (w weighing) awaitRestartsFirst() *Step {
-	primary := w.el.primary
-	hasRestarted := primary.heard() && primary.View.Status.InstanceID == w.el.status.PrimaryInstanceID &&
-		primary.View.Status.BootID != w.el.status.PrimaryBootID
-	if !hasRestarted || !w.best.Standing.Eligible() {
+	if !w.oldHasRestarted || !w.best.Standing.Eligible() {
 		return nil
 	}
 	if step := w.awaitRestarts(); step != nil {
 		return step
 	}
-	known := knownOffset(primary.View, w.el.status.PrimaryBootID)
+	known := w.end.reported
 	mayHaveMore := slices.ContainsFunc(w.holdings, func(h holding) bool {
 		return h.voter && (h.standing == StandingUnheard || h.standing == StandingNoOffset) && !w.reaches(h.most)
 	})
 	if w.accepted || !mayHaveMore || (known != nil && w.reaches(*known)) {
 		return nil
 	}
-	return w.waitUntil(primary.View.BootHeardAt.Add(restartGrace), waitAfterExit{w.best.Name})
+	return w.waitUntil(w.old.bootHeardAt.Add(restartGrace), waitAfterExit{w.best.Name})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/internal/human"
 )
 
@@ -288,6 +289,11 @@ func (w waitWouldLose) explain(wd wording) string {
 	return fmt.Sprintf("the primary %s is lost, and a failover could lose %s: "+
 		"%s. The failover continues when enough instances are back.%s To %s: %s%s",
 		wd.facts.oldPrimary().Name, risk, why, wd.otherCopies(), way, wd.acceptLossCommand(), wd.wayWithExcluded())
+}
+
+func (waitAllDataLost) explain(wd wording) string {
+	return "no instance has any of the cluster's data left. Bring a volume back if you can, or create the cluster again from a backup. " +
+		"To start empty instead: " + wd.annotateCommand(v1alpha1.AnnotationStartEmpty)
 }
 
 func (w waitFirstWouldLose) explain(wd wording) string {

@@ -31,7 +31,20 @@ func (wd wording) wayOutOfRefusal() string {
 
 // wayWithoutQuorum continues the message of a primary whose writes too few replicas acknowledge.
 func (wd wording) wayWithoutQuorum() string {
-	return wd.absentReplicas() + ". To accept writes without replicas, and give up what spec.durability promises: " + wd.asyncCommand()
+	return wd.absentReplicas() + wd.wayByResync() + ". To accept writes without replicas, and give up what spec.durability promises: " + wd.asyncCommand()
+}
+
+// wayByResync advises the rebuild of a replica whose server keeps exiting, as it does on damaged files. That gives up no write, because
+// the primary has them all. The result is empty if there is no such replica.
+func (wd wording) wayByResync() string {
+	for _, m := range wd.obs.Members {
+		isBroken := m.Wanted && m.Name != wd.status.Primary && m.Pod.CrashLoops && wd.facts.failing(m)
+		if isBroken && m.Volume.Replaceable && wd.primary.View.Status.DiskError == "" {
+			return fmt.Sprintf(". If the log of %s shows damaged files, copy its data from the primary again: kubectl lockstep resync %s %[1]s -n %[3]s",
+				m.Name, wd.cluster.Name, wd.cluster.Namespace)
+		}
+	}
+	return ""
 }
 
 // absentReplicas names the voters for which a primary without a quorum waits.
@@ -40,6 +53,10 @@ func (wd wording) absentReplicas() string {
 	for _, m := range wd.obs.Members {
 		switch {
 		case !m.Voter || m.Name == wd.status.Primary:
+		case !m.heard() && m.Pod.Unschedulable != "":
+			absent = append(absent, m.Name+" finds no node")
+		case !m.heard() && m.Pod.CrashLoops:
+			absent = append(absent, m.Name+" keeps exiting")
 		case !m.heard():
 			absent = append(absent, m.Name+" is down or unreachable")
 		case diskIsDown(m.View.Status):

@@ -24,6 +24,8 @@ const (
 	betweenFaults = 12 * time.Second
 	// watchedFor outlasts the time for which a primary without a disk, or without replicas under maxLoss, still accepts writes.
 	watchedFor = 7 * time.Second
+	// afterChange is how long writes must go on after the last change. An evicted primary has acknowledged some just before its exit.
+	afterChange = 3 * time.Second
 	// patience is how long an outage lasts before a person reads the status.
 	patience = 12 * time.Second
 	// mostUnanswered is how many writes the clients have under way, so that a slow quorum slows them down.
@@ -163,12 +165,16 @@ func (w *world) strike(s situation, o order) {
 func (w *world) serves(bound, watch time.Duration) bool {
 	began := w.now
 	w.acks = acknowledgements{last: began, flowingSince: began}
+	changedAt := began - afterChange
 	for w.broken == "" && max(w.acks.longestPause, w.now-w.acks.last) <= bound {
 		changes := w.api.cluster.Status.Failover != nil || slices.ContainsFunc(w.servers, func(s *server) bool {
 			return s.hasPod && s.deleting && s.alive && !s.stopped()
 		})
+		if changes {
+			changedAt = w.now
+		}
 		steady := w.now-w.acks.last < 500*time.Millisecond && w.now-w.acks.flowingSince >= watch
-		if steady && (!changes || w.now-began > time.Minute) {
+		if steady && (w.now-changedAt >= afterChange || w.now-began > time.Minute) {
 			return true
 		}
 		w.run(w.now + 250*time.Millisecond)
@@ -194,6 +200,9 @@ func (w *world) meetDuty(watch time.Duration) string {
 		verdict += "(" + string(duty.Obstacle) + ")"
 	}
 	if w.serves(bound, watch) {
+		if duty.Verdict == oracle.Down {
+			w.fail("writes count as served although no instance can run")
+		}
 		return verdict + ":served"
 	}
 	available := w.primaryAvailable()

@@ -256,6 +256,8 @@ func (w *world) checkChoice(s *server, choice *decide.Choice) {
 		w.fail("G10: %s is to lead without data, and another instance has a copy", s.name)
 	case w.archive != nil && len(w.archive.latest) > 0 && c.Annotations[v1alpha1.AnnotationStartEmpty] != fmt.Sprint(c.Status.Failover.FromEpoch):
 		w.fail("G10: %s is to lead without data, and the archive has %d writes", s.name, len(w.archive.latest))
+	case w.archive == nil && len(w.clients.line) > 0 && w.clients.accepted != c.Status.Failover.FromEpoch:
+		w.fail("G10: %s is to lead without data, and nobody was asked", s.name)
 	default:
 		w.note("the cluster goes on empty")
 	}

@@ -225,18 +225,20 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/weigh.go": {
 		{`case h.answered && w.isAhead(h):`, `case h.ahead == gapAheadButExcluded && planted("excluded-holder"): continue; $`},
-		{`case w.reaches(w.promisedEnd),`, `$ planted("uncounted-holders"),`},
+		{`case w.reaches(w.end.byFiles),`, `$ planted("uncounted-holders"),`},
 		{`if kept == nil ||`, `$ planted("drain-as-crash") ||`},
-		{`followers < needed`, `$ && !planted("lone-successor")`},
+		{`followers < w.replicasForWrites`, `$ && !planted("lone-successor")`},
 		{`if !isStale ||`, `$ planted("stale-elected") ||`},
 		{`step != nil && w.isAhead(h)`, `$ && !planted("only-primary-awaited")`},
-		{`if !isBlocked ||`, `$ planted("blocked-at-any-loss") ||`},
+		{`if !w.replacesBlocked ||`, `$ planted("blocked-at-any-loss") ||`},
 	},
 	"controllers/decide/account.go": {
 		{`if st.Offset != nil ||`, `$ planted("load-is-empty") ||`},
 		{`h.unseen = seen == nil`, `$ && !planted("unseen-is-empty")`},
 		{`isFinal && v.Ceiling.AskedAt.After(at)`, `$ || planted("early-ceiling")`},
 		{`isComplete && Obeys(st, b.Epoch)`, `isComplete && (Obeys(st, b.Epoch) || planted("unfenced-word"))`},
+	},
+	"controllers/decide/last_write.go": {
 		{`(filesSuffice && st.FilesIntact)`, `(filesSuffice && (st.FilesIntact && !planted("new-pod-asks") || planted("any-files")))`},
 	},
 	"controllers/decide/acknowledgements.go": {

@@ -80,6 +80,10 @@ func (w *world) keptPromises(s *server, epoch uint64) {
 func (w *world) person() {
 	c := &w.clients
 	epoch := int64(0)
+	if w.asksToStartEmpty() {
+		w.followAdvice()
+		return
+	}
 	if w.leadersStep().Why == decide.WhyWouldLose {
 		status := w.leader().report.Cluster.Status
 		epoch = status.Epoch
@@ -94,6 +98,11 @@ func (w *world) person() {
 		w.api.acceptLoss(epoch)
 	}
 	c.asked = epoch
+}
+
+func (w *world) asksToStartEmpty() bool {
+	step := w.leadersStep()
+	return step.Why == decide.WhyWouldLose && strings.Contains(step.Message, v1alpha1.AnnotationStartEmpty)
 }
 
 // changeDurability is a user who changes the promise.

@@ -378,8 +378,10 @@ func (w *world) checkReplicas() {
 }
 
 // waitsForAHuman reports whether the operator says that instances hold contradicting
-// data. It is the end of some stories in which snapshots were lost.
-func (w *world) waitsForAHuman() bool { return w.leadersStep().Why == decide.WhyDiverged }
+// data, or none. It is the end of some stories in which snapshots were lost.
+func (w *world) waitsForAHuman() bool {
+	return w.leadersStep().Why == decide.WhyDiverged || w.asksToStartEmpty()
+}
 
 // playSeeds plays the first seeds, or the one of -seed with its transcript.
 func playSeeds(t *testing.T, count int, play func(seed uint64) *world) {

@@ -49,7 +49,7 @@ func (w *world) followAdvice() {
 			key, value, _ := strings.Cut(annotation, "=")
 			metav1.SetMetaDataAnnotation(&c.ObjectMeta, key, value)
 			w.occurs("advice", key)
-			if key == v1alpha1.AnnotationAcceptLoss {
+			if key == v1alpha1.AnnotationAcceptLoss || key == v1alpha1.AnnotationStartEmpty {
 				w.clients.accepted, _ = strconv.ParseInt(value, 10, 64) // a wrong number ends no wait
 			}
 		}

@@ -112,7 +112,9 @@ func (d Driver) Settle() error {
 		if step.Why == decide.WhyLeaseRunning {
 			d.Host.Router().RouteWriters(step.Target)
 		}
-		if step.Why == decide.WhyNoMajority && d.confirmPodsWithoutNode() {
+		// Under an acting primary that evidence also dates a ceiling, which a new leader would lack in the next election.
+		needsEvidence := step.Why == decide.WhyNoMajority || step.Why == decide.WhyActing
+		if needsEvidence && d.confirmPodsWithoutNode() {
 			continue
 		}
 		if !step.Acts() {

@@ -154,9 +154,9 @@ func (s State) owesAnother(successor Instance) bool {
 	lacksWrites := successor.kept() < old.Has
 	plannedLoss := s.Evicted && !inQuorum && lacksWrites && s.HandOn == 0            // G9
 	unboundedLoss := s.Leads && old.Process == Runs && s.MinSync == 0 && lacksWrites // G17
-	lastCopy := successor.kept() == NoData && slices.ContainsFunc(s.Instances, func(i Instance) bool {
+	lastCopy := successor.kept() == NoData && (s.HandOn == 0 || slices.ContainsFunc(s.Instances, func(i Instance) bool {
 		return i.Has != NoData || i.Process == Silent || i.Process == Exited // G10
-	})
+	}))
 	return plannedLoss || unboundedLoss || lastCopy
 }
 
