@@ -142,7 +142,7 @@ REPLAY_TESTS = ComesBack|Loads|LoadingTheLog|TornEnd|Reload|StartsFromItsLog|Sta
 # These run real servers of a cluster: restarts from the AOF, fencing, the replies of quorum mode, and data that is set aside.
 MANAGED_FILES = $(patsubst %,test/managed/%_test.go,durable_log last_run shortened_log fencing quorum_replies set_aside_guards)
 MANAGED_TESTS = $(shell grep -ohE '^func Test\w+' $(MANAGED_FILES) | cut -c6- | paste -sd '|')|IsIntact|SaidOfALog|SharedMemoryIsGone
-SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
+SHORT_SIMULATION = -test.skip Caught -leader-seeds 8 -seeds 8 -quorum-seeds 6 -auto-seeds 4 -outage-seeds 4 -disaster-seeds 12 -volume-seeds 8 \
 	-shard-seeds 12 -turn-events 3 -recreation-seeds 4 -drain-seeds 6 -situations-every 97 -sequel-seeds 3
 
 ##@ Every day

@@ -102,6 +102,8 @@ type SyncTerms struct {
 	// MaxLossMillis is a grace period: writes that too few hold are acknowledged until the oldest of them is so old.
 	// Servers without Status.Recency ignore it and wait for every write, which keeps the same promise.
 	MaxLossMillis int64 `json:"maxLossMillis,omitempty"`
+	// Alone, with 0 Replicas: a write is acknowledged when the primary's disk has synced it. Servers of 0.8.0 ignore it.
+	Alone bool `json:"alone,omitempty"`
 }
 
 // FollowRequest: become a replica of Primary.

@@ -123,6 +123,7 @@ const (
 	// QuorumSatisfied; also NoPrimary
 	ReasonWritesHeld        = "WritesHeld"
 	ReasonQuorumNotAsked    = "QuorumNotAsked"
+	ReasonPrimaryAlone      = "PrimaryAlone"
 	ReasonQuorumBegins      = "QuorumBegins"
 	ReasonTooFewReplicas    = "TooFewReplicas"
 	ReasonQuorumUnsupported = "QuorumUnsupported"

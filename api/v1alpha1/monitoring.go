@@ -17,4 +17,3 @@ type WatchedKey struct {
 	// +optional
 	Database int32 `json:"database,omitempty"`
 }
-

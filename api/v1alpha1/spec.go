@@ -27,6 +27,7 @@ import (
 // +kubebuilder:printcolumn:name="Status",type=string,JSONPath=`.status.phase`
 // +kubebuilder:printcolumn:name="Backup",type=string,JSONPath=`.status.conditions[?(@.type=="BackupCurrent")].reason`
 // +kubebuilder:printcolumn:name="Memory",type=string,JSONPath=`.status.memory.usage`
+// +kubebuilder:printcolumn:name="Copies",type=integer,JSONPath=`.status.copies`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Epoch",type=integer,JSONPath=`.status.epoch`,priority=1
 // +kubebuilder:printcolumn:name="Lag",type=integer,JSONPath=`.status.lagBytes`,priority=1
@@ -71,7 +72,7 @@ type LockstepClusterList struct {
 
 // LockstepClusterSpec is what a user asks for.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.mode) || self.durability.mode != 'Quorum' || !has(self.instances) || self.instances >= 2",message="durability.mode Quorum needs at least 2 instances: a single one has no replica that could hold its writes"
+// +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.mode) || self.durability.mode != 'Quorum' || !has(self.instances) || self.instances >= 2",message="durability.mode Quorum needs at least 2 instances: a single one has no replica that could hold its writes; mode Auto suits any number"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.maxLoss) || !has(self.instances) || self.instances >= 2",message="durability.maxLoss needs at least 2 instances: a single one has no replica that could hold its writes"
 // +kubebuilder:validation:XValidation:rule="!has(self.durability) || !has(self.durability.minSyncReplicas) || !has(self.instances) || self.durability.minSyncReplicas < self.instances",message="durability.minSyncReplicas must be less than instances: the primary is not one of its own replicas"
 // +kubebuilder:validation:XValidation:rule="!has(self.bootstrap) || has(oldSelf.bootstrap)",message="bootstrap can be set only when the cluster is created: a cluster that has data must not be overwritten; create a second cluster for the migration"
@@ -158,7 +159,7 @@ type LockstepClusterSpec struct {
 	Storage StorageSpec `json:"storage,omitzero"`
 
 	// durability says when a write is acknowledged: once the primary has it (mode Async), or once
-	// replicas have it too (mode Quorum), so that a failover loses none. It also says when the AOF is synced.
+	// replicas have it too (modes Auto and Quorum), so that a failover loses none. It also says when the AOF is synced.
 	// +kubebuilder:default={}
 	// +optional
 	Durability DurabilitySpec `json:"durability,omitzero"`
@@ -339,6 +340,8 @@ const (
 type DurabilityMode string
 
 const (
+	// DurabilityAuto acknowledges a write when replicas have it too, or the primary's disk while no replica is in reach.
+	DurabilityAuto DurabilityMode = "Auto"
 	// DurabilityAsync acknowledges a write when the primary has it. A failover may lose
 	// the last writes, and reports how much; maxLoss sets a limit.
 	DurabilityAsync DurabilityMode = "Async"
@@ -358,12 +361,14 @@ const (
 
 // DurabilitySpec says what an acknowledged write promises.
 type DurabilitySpec struct {
-	// mode of acknowledgement. Async: a write is acknowledged when the primary has it, and a failover reports how much
-	// may have been lost. Quorum: a write is acknowledged when minSyncReplicas replicas have it as well, nobody reads
-	// it before, and a failover that could lose one waits for your consent.
+	// mode of acknowledgement. Auto: a write is acknowledged when it is on a majority of the instances, or synced to the
+	// primary's volume while no replica is in reach, so that a failover loses none. With maxLoss, Auto means Async, and
+	// with only minSyncReplicas it means Quorum. Async: a write is acknowledged when the primary has it, and a failover
+	// reports how much may have been lost. Quorum: a write is acknowledged when minSyncReplicas replicas have it as
+	// well, so writes stop without them, and a failover that could lose one waits for your consent.
 	// +kubebuilder:default=Async
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="self in ['Async', 'Quorum']",message="durability.mode must be Async or Quorum"
+	// +kubebuilder:validation:XValidation:rule="self in ['Auto', 'Async', 'Quorum']",message="durability.mode must be Auto, Async or Quorum"
 	// +optional
 	Mode DurabilityMode `json:"mode,omitempty"`
 
@@ -395,7 +400,7 @@ type DurabilitySpec struct {
 
 // NeedsReplicas reports whether writes stop without replicas: in mode Quorum, and with maxLoss.
 func (d DurabilitySpec) NeedsReplicas() bool {
-	return d.Mode == DurabilityQuorum || (d.MaxLoss != nil && d.MaxLoss.Duration > 0)
+	return d.ResolvedMode() == DurabilityQuorum || (d.MaxLoss != nil && d.MaxLoss.Duration > 0)
 }
 
 // ReplicationSpec configures the stream between the instances.

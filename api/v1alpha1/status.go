@@ -79,6 +79,15 @@ type LockstepClusterStatus struct {
 	// +optional
 	SyncReplicas int32 `json:"syncReplicas,omitempty"`
 
+	// syncTarget is what mode Auto has chosen for syncReplicas, by the replicas that are in reach. Absent while that
+	// mode is not in force. Operator state.
+	// +optional
+	SyncTarget *SyncTarget `json:"syncTarget,omitempty"`
+
+	// copies is how many instances have each write by the time that it is acknowledged.
+	// +optional
+	Copies int32 `json:"copies,omitempty"`
+
 	// lossBound takes the place of syncReplicas under durability.maxLoss. It is never stronger than what
 	// the primary keeps to. Absent when no bound is in force. Operator state.
 	// +optional

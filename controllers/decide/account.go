@@ -39,6 +39,8 @@ type holding struct {
 	// ahead says what keeps the instance from leading, in case it has answered with more than the best candidate.
 	ahead    gapKind
 	answered bool // it obeys the election, with data of that history
+	// hasAllSynced says that it has answered with all that it was seen to have synced, so it has lost no more than a power loss costs.
+	hasAllSynced bool
 
 	// follows says that it can replicate from a successor, at the latest after a new mount.
 	follows bool
@@ -108,6 +110,9 @@ func (el election) boundData(h *holding, b Ballot, m Member) {
 		h.least = *seen.LastWriteOffset()
 	}
 	witness, hasTail := b.forEvidence().withTail(m) // an instance that may not be promoted is still evidence
+	// After a consent, the tail may be the very writes that were given up, and a consent holds for one election only.
+	f := el.status.Failover
+	hasTail = hasTail && (f == nil || !f.ElectedByConsent)
 	if hasTail {
 		h.least = witness.Offset
 	}
@@ -125,6 +130,7 @@ func (el election) boundData(h *holding, b Ballot, m Member) {
 	if h.most == unlimited && !h.wasPrimary {
 		h.most = max(h.least, el.mostAcknowledged(b, m))
 	}
+	h.hasAllSynced = h.answered && !m.View.lostSyncedWrites(b.Lineage)
 	switch {
 	case !h.answered:
 	case cannotStore(st) || b.diskHoldsUp(m):

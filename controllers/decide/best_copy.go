@@ -42,8 +42,8 @@ func (ds dataSource) bestCopy(choice *Choice) copyVerdict {
 		return useVolume
 	case ds.losesAll(choice):
 		return restoreAllDataLost
-	case ds.facts.keepsQuorum() && !ds.facts.lossAccepted():
-		return useVolume // mayLose has shown that the choice has every acknowledged write
+	case ds.facts.keepsQuorum() && !ds.facts.lossAccepted() && !choice.ByConsent:
+		return useVolume // keepPromise has shown that the choice has every acknowledged write
 	case !ds.mayHoldOwnData(m):
 		return useVolume // a person has put foreign data on the volume, which the archive must not displace
 	case ds.foundStale(m):

@@ -26,17 +26,24 @@ func (el election) replaceBlocked() (Step, bool) {
 	if el.obs.Self.Ending || leaving(el.primary) || !el.facts.isBlocked() || el.facts.disputed() || el.facts.followsOrigin() {
 		return Step{}, false
 	}
-	last := el.status.LastFailover
-	rests := last != nil && last.Reason == v1alpha1.FailoverPrimaryBlocked && el.now.Sub(last.CompletedAt.Time) < replacementRest
 	sound := el.facts.soundReplicas()
 	// The primary can follow a successor that reaches it, as in a cluster of five in which one replica does.
 	primaryFollows := !el.facts.diskFails() && slices.ContainsFunc(sound, func(m Member) bool { return !el.facts.isCutOff(m) })
 	othersSuffice := len(sound)+oneIf(primaryFollows) > el.facts.replicasForWrites()
-	if isDue := el.facts.automatic() && othersSuffice && !rests; !isDue && !el.facts.lossAccepted() {
+	if el.facts.adapts() && el.facts.diskFails() {
+		othersSuffice = len(sound) > 0 // a successor can go on alone, which this primary cannot
+	}
+	if isDue := el.facts.automatic() && othersSuffice && !el.facts.replacementRests(); !isDue && !el.facts.lossAccepted() {
 		return Step{}, false
 	}
 	step := el.elect(v1alpha1.FailoverPrimaryBlocked, el.facts.pardoned(), el.now)
 	return step, step.Acts()
+}
+
+// replacementRests reports whether the primary has replaced a blocked one within replacementRest.
+func (fs facts) replacementRests() bool {
+	last := fs.status.LastFailover
+	return last != nil && last.Reason == v1alpha1.FailoverPrimaryBlocked && fs.now.Sub(last.CompletedAt.Time) < replacementRest
 }
 
 // replacesBlockedPrimary reports whether the stored election is one that replaceBlocked has begun.

@@ -26,12 +26,9 @@ type Decision struct {
 	// Voters, when set, is the new list to store; if Terms are set too, only after
 	// the primary has accepted them.
 	Voters []string
-	// SyncReplicas, when set, is how many replicas elections may suppose to hold each
-	// acknowledged write from now on. It is to be stored before anything else is done about
-	// the lease's terms or the voters.
-	SyncReplicas *int32
-	// LossBound is to be stored together with SyncReplicas, also when it is nil.
-	LossBound *v1alpha1.LossBound
+	// Promise, when set, is what elections may suppose of acknowledged writes from now on. It is to be stored before anything else
+	// is done about the lease's terms or the voters.
+	Promise *StoredPromise
 	// LeaseLimit, when set, is the longest lease to store. A longer one than is stored comes
 	// before the Terms, a shorter one after the primary has accepted them.
 	LeaseLimit *time.Duration
@@ -52,6 +49,13 @@ type Decision struct {
 	DropAcceptedLoss bool
 	// Wake is when to decide again if nothing happens before; zero: no need.
 	Wake time.Time
+}
+
+// StoredPromise has the new values of the status fields of the same names, also where they are nil.
+type StoredPromise struct {
+	SyncReplicas int32
+	LossBound    *v1alpha1.LossBound
+	SyncTarget   *v1alpha1.SyncTarget
 }
 
 // Terms are those of a lease, and of acknowledging writes.

@@ -65,6 +65,7 @@
 //	replication.go      who has to follow, and who takes a full resync from where
 //	membership.go       which instances exist and vote
 //	quorum.go           how many replicas must hold an acknowledged write
+//	auto.go             how mode Auto chooses that number
 //	rollout.go          which pod is replaced next; stop.go: fences and hibernation
 //	repairs.go          which pod is replaced for a new mount, or to skip the kubelet's back-off
 //	rebuild.go          which replica loses its volume
@@ -73,7 +74,7 @@
 // # wording: the message of each wait
 //
 //	wording.go          one method for each reason; wording_remedies.go: what they share
-//	wording_ways_out.go what ends an outage that no election can end
+//	wording_ways_out.go what ends an outage that no election can end; wording_auto.go: how many copies mode Auto keeps
 //
 // # report: status and conditions
 //

@@ -178,10 +178,10 @@ func (fs facts) movesIn() bool { return MovesIn(fs.status) }
 
 // wantedSync is how many replicas have to hold a write according to the spec; 0 in mode Async without maxLoss, and while clients write
 // to the origin. The default is half of the voters, which with the primary is a majority. minSyncReplicas is capped at the number of
-// voting replicas.
+// voting replicas. In mode Auto the result is the most that auto.go chooses.
 func (fs facts) wantedSync() int {
 	d := fs.cluster.Spec.Durability
-	if !d.NeedsReplicas() || fs.followsOrigin() {
+	if (!d.NeedsReplicas() && !fs.adapts()) || fs.followsOrigin() {
 		return 0
 	}
 	_, oneLeaves := fs.nextToLeave()
@@ -190,7 +190,7 @@ func (fs facts) wantedSync() int {
 		return min(int(*d.MinSyncReplicas), max(1, voters-1))
 	}
 	// Voters that leave later do not count either. If such a voter were lost, no write would ever reach the quorum.
-	return max(1, min(voters, int(fs.cluster.Spec.Instances))/2)
+	return max(oneIf(!fs.adapts()), min(voters, int(fs.cluster.Spec.Instances))/2)
 }
 
 // lossAccepted reports whether a person has accepted the loss of writes that only the old primary had. The annotation names the old

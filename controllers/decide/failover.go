@@ -254,16 +254,19 @@ func (el election) decideElection(f *v1alpha1.FailoverProgress) Step {
 // chooseSuccessor commits the best candidate, or says what that has to wait for.
 func (el election) chooseSuccessor(ballot Ballot, r Revocation) Step {
 	best, wait := el.successor(ballot, el.obs.Members)
-	if wait == nil {
-		wait = el.weighing(ballot, best, el.obs.Members).weigh()
-	}
 	if wait != nil {
+		return *wait
+	}
+	w := el.weighing(ballot, best, el.obs.Members)
+	if wait := w.weigh(); wait != nil {
 		return *wait
 	}
 	if r.VoidAt.After(el.now) {
 		return Step{Kind: StepWait, Why: WhyLeaseRunning, Until: r.VoidAt, Target: best.Name, reason: waitLeaseRunning{}}
 	}
-	return el.commit(best.Name, best.Standing, r.Proof)
+	step := el.commit(best.Name, best.Standing, r.Proof)
+	step.Choice.ByConsent = w.accepted || (w.adapts && !w.isProven())
+	return step
 }
 
 // bootstrapInstead is for a cluster in which all instances are heard and none holds

@@ -49,7 +49,7 @@ func (el election) chooseFirstPrimary(f *v1alpha1.FailoverProgress) Step {
 func (el election) firstPrimaryMayLose(chosen Member) waitReason {
 	durability := el.cluster.Spec.Durability
 	recreated := restoring(el.status) || slices.ContainsFunc(el.obs.Members, el.source.leftByEarlierCluster)
-	if !durability.NeedsReplicas() || el.facts.followsOrigin() || !recreated ||
+	if (!durability.NeedsReplicas() && !el.facts.adapts()) || el.facts.followsOrigin() || !recreated ||
 		el.facts.lossAccepted() {
 		return nil
 	}
@@ -59,6 +59,9 @@ func (el election) firstPrimaryMayLose(chosen Member) waitReason {
 	promised := max(1, el.cluster.Spec.Instances/2)
 	if durability.MinSyncReplicas != nil {
 		promised = *durability.MinSyncReplicas
+	}
+	if el.facts.adapts() {
+		promised = 0 // any volume may be that of a primary that was alone
 	}
 	var gaps []gap
 	for _, m := range el.obs.Members {

@@ -63,8 +63,11 @@ func (uk upkeep) planVoters(d *Decision) {
 	if lease == nil {
 		return
 	}
-	uk.planPromise(d)
-	if d.SyncReplicas != nil {
+	uk.planSyncTarget(d)
+	if d.Promise == nil {
+		uk.planPromise(d)
+	}
+	if d.Promise != nil {
 		return
 	}
 	stored := storedLease(uk.status)

@@ -83,8 +83,8 @@ func (el election) optionalMoveRests() bool {
 	return el.now.Sub(f.At) < min(time.Duration(f.Failures)*placementRest, longestPlacementRest)
 }
 
-// catchUpStep throttles the writers for a replica whose lag holds up a drain or the rolling update. Under steady writes that lag
-// might never end.
+// catchUpStep throttles the writers for a replica whose lag holds up a drain or the rolling update, or leaves the primary
+// alone. Under steady writes that lag might never end.
 func (el election) catchUpStep() (Step, bool) {
 	rd := redundancyOf(el.facts)
 	if !el.primary.View.Status.Pacing.PerReplica || el.optionalMoveRests() || el.life.Paused {
@@ -96,19 +96,32 @@ func (el election) catchUpStep() (Step, bool) {
 	}
 	for _, goes := range waiting {
 		lacking, awaited := rd.shortfall(goes)
-		lagging := slices.DeleteFunc(awaited, func(m Member) bool { return !rd.receives(m) || el.mayCatchUpUnaided(m) })
-		if lacking == 0 || len(lagging) < lacking {
-			continue
+		if step, due := el.catchUpNearest(awaited, lacking, reason); due {
+			return step, true
 		}
-		isPaced := func(m Member) int { return oneIf(m.Name == el.facts.catchingUp()) } // another target would begin the pacing anew
-		nearest := slices.MinFunc(lagging, func(a, b Member) int {
-			return cmp.Or(isPaced(b)-isPaced(a), cmp.Compare(rd.lagTime(a), rd.lagTime(b)))
-		})
-		step := el.handover(PlannedMove{Epoch: el.epoch, Target: nearest.Name, Reason: reason, Since: el.now})
-		step.OnlyCatchUp = step.Acts()
-		return step, true
+	}
+	if target := el.status.SyncTarget; el.facts.adapts() && target != nil && target.Replicas == 0 && el.facts.wantedSync() > 0 {
+		if sound := el.facts.soundReplicas(); !slices.ContainsFunc(sound, func(m Member) bool { return rd.receives(m) && rd.keepsUp(m) }) {
+			return el.catchUpNearest(sound, 1, "") // no move is planned
+		}
 	}
 	return Step{}, false
+}
+
+// catchUpNearest throttles the writers for one of some replicas, if that can make so many of them catch up.
+func (el election) catchUpNearest(awaited []Member, lacking int, reason v1alpha1.FailoverReason) (Step, bool) {
+	rd := redundancyOf(el.facts)
+	lagging := slices.DeleteFunc(awaited, func(m Member) bool { return !rd.receives(m) || el.mayCatchUpUnaided(m) })
+	if lacking == 0 || len(lagging) < lacking {
+		return Step{}, false
+	}
+	isPaced := func(m Member) int { return oneIf(m.Name == el.facts.catchingUp()) } // another target would begin the pacing anew
+	nearest := slices.MinFunc(lagging, func(a, b Member) int {
+		return cmp.Or(isPaced(b)-isPaced(a), cmp.Compare(rd.lagTime(a), rd.lagTime(b)))
+	})
+	step := el.handover(PlannedMove{Epoch: el.epoch, Target: nearest.Name, Reason: reason, Since: el.now})
+	step.OnlyCatchUp = step.Acts()
+	return step, true
 }
 
 // mayCatchUpUnaided reports whether a replica that has just started, and receives the stream, may catch up within catchUpPatience.

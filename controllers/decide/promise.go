@@ -30,12 +30,12 @@ func storedPromise(status *v1alpha1.LockstepClusterStatus) promise {
 	return promise{replicas: int(status.SyncReplicas)}
 }
 
-// inStatus returns the values of status.syncReplicas and status.lossBound.
-func (p promise) inStatus() (syncReplicas *int32, bound *v1alpha1.LossBound) {
+// inStatus returns the promise as the status has it, beside the present target of mode Auto.
+func (p promise) inStatus(target *v1alpha1.SyncTarget) *StoredPromise {
 	if p.maxLoss == 0 {
-		return new(int32(p.replicas)), nil
+		return &StoredPromise{SyncReplicas: int32(p.replicas), SyncTarget: target}
 	}
-	return new(int32(0)), &v1alpha1.LossBound{Replicas: int32(p.replicas), MaxLoss: metav1.Duration{Duration: p.maxLoss}}
+	return &StoredPromise{LossBound: &v1alpha1.LossBound{Replicas: int32(p.replicas), MaxLoss: metav1.Duration{Duration: p.maxLoss}}}
 }
 
 // implies reports whether a primary that keeps p also keeps other.
@@ -65,7 +65,13 @@ func (p promise) or(other promise) promise {
 // wantedPromise is what the spec asks for.
 func (fs facts) wantedPromise() promise {
 	durability, replicas := fs.cluster.Spec.Durability, fs.wantedSync()
-	if replicas == 0 || durability.Mode == v1alpha1.DurabilityQuorum {
+	if target := fs.status.SyncTarget; fs.adapts() && target != nil {
+		return promise{replicas: int(target.Replicas)}
+	}
+	if fs.adapts() {
+		return promise{replicas: int(fs.status.SyncReplicas)} // the mode begins with what is in force
+	}
+	if replicas == 0 || durability.ResolvedMode() == v1alpha1.DurabilityQuorum {
 		return promise{replicas: replicas}
 	}
 	return promise{replicas, durability.MaxLoss.Truncate(time.Millisecond)}
@@ -74,11 +80,13 @@ func (fs facts) wantedPromise() promise {
 // keepsPromise reports whether elections count the holders of writes: a promise is in force, and the spec still asks
 // for a promise.
 func (fs facts) keepsPromise() bool {
-	return storedPromise(fs.status).replicas != 0 && fs.wantedSync() != 0
+	return fs.keepsAuto() || (storedPromise(fs.status).replicas != 0 && fs.wantedSync() != 0)
 }
 
-// keepsQuorum reports whether elections keep a promise that covers every acknowledged write, as in mode Quorum.
-func (fs facts) keepsQuorum() bool { return fs.keepsPromise() && fs.status.SyncReplicas != 0 }
+// keepsQuorum reports whether elections keep a promise that covers every acknowledged write, as in modes Auto and Quorum.
+func (fs facts) keepsQuorum() bool {
+	return fs.keepsAuto() || (fs.keepsPromise() && fs.status.SyncReplicas != 0)
+}
 
 // replicasForWrites is how many replicas a primary needs before it accepts a write.
 func (fs facts) replicasForWrites() int {

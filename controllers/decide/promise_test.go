@@ -23,8 +23,8 @@ func promisingCluster(wanted, inForce promise) (*v1alpha1.LockstepCluster, Obser
 	case wanted.replicas > 0:
 		c.Spec.Durability.Mode, c.Spec.Durability.MinSyncReplicas = v1alpha1.DurabilityQuorum, new(int32(wanted.replicas))
 	}
-	replicas, bound := inForce.inStatus()
-	c.Status.SyncReplicas, c.Status.LossBound = *replicas, bound
+	stored := inForce.inStatus(nil)
+	c.Status.SyncReplicas, c.Status.LossBound = stored.SyncReplicas, stored.LossBound
 	st := o.Members[0].View.Status
 	st.Recency = &instance.Recency{LastWriteOffset: 900}
 	st.Sync.Replicas, st.Sync.MaxLossMillis = inForce.replicas, inForce.maxLoss.Milliseconds()
@@ -41,8 +41,8 @@ func TestAChangeOfThePromiseNeverClaimsTooMuch(t *testing.T) {
 			sync, kept := o.Members[0].View.Status.Sync, from
 			for range 10 {
 				switch d := Decide(c, o, testNow); {
-				case d.SyncReplicas != nil:
-					c.Status.SyncReplicas, c.Status.LossBound = *d.SyncReplicas, d.LossBound
+				case d.Promise != nil:
+					c.Status.SyncReplicas, c.Status.LossBound = d.Promise.SyncReplicas, d.Promise.LossBound
 				case d.Terms != nil:
 					sync.SyncTerms, sync.Settled = *d.Terms.Sync, false
 					kept = kept.or(promiseOf(sync.SyncTerms))

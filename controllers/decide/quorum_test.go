@@ -154,7 +154,7 @@ func TestQuorumWritesSurvive(t *testing.T) {
 			restored(&o.Members[2], 900)
 		}, StepElect, ""},
 		{"when it lacks only what the cluster has left behind", func(_ *v1alpha1.LockstepCluster, o *Observation) {
-			o.Members[2].View.Watermark = Watermark{instance.History{ReplicationID: "G"}, 5000}
+			o.Members[2].View.Watermark = Watermark{History: instance.History{ReplicationID: "G"}, Offset: 5000}
 		}, StepElect, ""},
 		{"when all were restarted, a person has to say so", func(_ *v1alpha1.LockstepCluster, o *Observation) {
 			for i := range o.Members {
@@ -250,7 +250,10 @@ func TestThePromiseIsNeverLargerThanWhatThePrimaryKeeps(t *testing.T) {
 				o.Members[0].View.SyncTold = ToldSync{}
 			}
 			d := Decide(c, o, testNow)
-			got := change{d.SyncReplicas, -1}
+			got := change{nil, -1}
+			if d.Promise != nil {
+				got.promise = &d.Promise.SyncReplicas
+			}
 			if d.Terms != nil {
 				got.replicas = d.Terms.Sync.Replicas
 			}
@@ -310,8 +313,8 @@ func TestLostInstancesCanBeScaledAway(t *testing.T) {
 	st.Sync.Replicas, st.Sync.Instances, st.Sync.Settled = 2, []string{"id-demo-2", "id-demo-3", "id-demo-4", "id-demo-5"}, false
 	for range 10 {
 		switch d := Decide(c, o, testNow); {
-		case d.SyncReplicas != nil:
-			c.Status.SyncReplicas = *d.SyncReplicas
+		case d.Promise != nil:
+			c.Status.SyncReplicas = d.Promise.SyncReplicas
 		case d.Voters != nil:
 			c.Status.Voters, o.Members = d.Voters, o.Members[:len(d.Voters)]
 		case d.Terms != nil:

@@ -174,7 +174,7 @@ func TestTheAncestorsAfterAnElection(t *testing.T) {
 		s.Spec.Backup = nil
 		s.Status.Ancestors = []v1alpha1.Ancestor{{ID: "G", Through: 500}}
 		old := &s.Members[0].View
-		old.LastBoot, old.Watermark = heardMember(1, 900).View.Status, Watermark{instance.History{ReplicationID: "H"}, 850}
+		old.LastBoot, old.Watermark = heardMember(1, 900).View.Status, Watermark{History: instance.History{ReplicationID: "H"}, Offset: 850}
 		if st := s.startWith(1, tt.history, tt.offset).View.Status; tt.following {
 			st.Role, st.CaughtUp = instance.RoleReplica, true
 		}
@@ -253,7 +253,7 @@ func TestARestoreThatWasCalledOffTooLateIsNoFailover(t *testing.T) {
 	s.take(t, StepRestore)
 	m := s.startWith(0, "H", 800)
 	m.Pod.Seed = s.healingSeed(control.Result{Outcome: control.Restored})
-	m.View.LastBoot, m.View.Watermark = heardMember(1, 900).View.Status, Watermark{instance.History{ReplicationID: "H"}, 700}
+	m.View.LastBoot, m.View.Watermark = heardMember(1, 900).View.Status, Watermark{History: instance.History{ReplicationID: "H"}, Offset: 700}
 	s.Annotations = map[string]string{v1alpha1.AnnotationStartEmpty: "1"}
 	if s.take(t, StepCommit); Ancestors(&s.Status) != "H/800/reloaded" || s.Status.Recovery.Phase != v1alpha1.RecoveryRestored {
 		t.Errorf("the ancestors are %q, and the report is %+v", Ancestors(&s.Status), s.Status.Recovery)

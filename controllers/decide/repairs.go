@@ -22,14 +22,14 @@ const (
 	backOffPatience = 4 * time.Second
 )
 
-// writesNeedARepair reports whether writes have stopped, or are about to, unless another instance comes back.
+// writesNeedARepair reports whether writes have stopped, are about to, or have one copy only, unless another instance comes back.
 func (uk upkeep) writesNeedARepair() bool {
 	if !uk.facts.primaryActs() || uk.facts.lacksQuorum() {
 		return true
 	}
 	sound := slices.DeleteFunc(uk.facts.soundReplicas(), uk.facts.isCutOff)
 	mustMove := uk.facts.diskFails() || leaving(uk.primary)
-	return len(sound) < uk.facts.replicasForWrites() || (mustMove && !slices.ContainsFunc(sound, uk.facts.canTakeOver))
+	return len(sound) < max(uk.facts.replicasForWrites(), oneIf(uk.facts.isAlone())) || (mustMove && !slices.ContainsFunc(sound, uk.facts.canTakeOver))
 }
 
 // nextBackedOff returns a pod to replace because writes would wait for the kubelet's back-off; nil when there is none.

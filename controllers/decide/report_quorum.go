@@ -11,7 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 )
 
-// The report on mode Quorum.
+// The report on modes Auto and Quorum.
 
 // scalingBackHelps advises undoing a scale-down when writes are blocked, and the departing voter no longer counts towards the
 // quorum; empty otherwise. After a change of the spec the voter can safely count again, because a write of the status that would
@@ -52,11 +52,17 @@ func connectedForQuorum(primary *instance.Status) (connected int) {
 // quorumSatisfied returns the condition QuorumSatisfied: whether acknowledged writes are on as many replicas as the spec asks for.
 func (rp report) quorumSatisfied() metav1.Condition {
 	const kind = v1alpha1.ConditionQuorumSatisfied
-	want := rp.facts.wantedSync()
+	want, mode := rp.facts.wantedSync(), rp.cluster.Spec.Durability.ResolvedMode()
+	if mode != v1alpha1.DurabilityAsync && rp.facts.followsOrigin() {
+		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked,
+			"durability.mode %s begins with the cutover or the promotion: until then the source acknowledges the writes", mode)
+	}
+	if mode == v1alpha1.DurabilityAuto {
+		return rp.words.autoSatisfied()
+	}
 	if bound := rp.facts.wantedPromise().maxLoss; bound > 0 {
 		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked,
-			"durability.mode is Async: a write is acknowledged when the primary has it; "+
-				"writes wait while the replicas lag by maxLoss (%v)", bound)
+			"a write is acknowledged when the primary has it; writes wait while the replicas lag by durability.maxLoss (%v)", bound)
 	}
 	if want == 0 && rp.cluster.Spec.Durability.MinSyncReplicas != nil {
 		return condition(kind, false, v1alpha1.ReasonQuorumNotAsked,
@@ -65,7 +71,7 @@ func (rp report) quorumSatisfied() metav1.Condition {
 	}
 	if want == 0 {
 		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked,
-			"durability.mode is Async: a write is acknowledged when the primary has it")
+			"durability.mode is Async: a write is acknowledged when the primary has it%s", rp.words.wayToAuto())
 	}
 	if !rp.facts.primaryActs() {
 		return condition(kind, false, v1alpha1.ReasonNoPrimary, "there is no primary; the condition PrimaryAvailable says why")
@@ -90,6 +96,5 @@ func (rp report) quorumSatisfied() metav1.Condition {
 		return condition(kind, false, v1alpha1.ReasonQuorumBegins,
 			"quorum mode is starting: earlier writes have yet to reach %d of the replicas", want)
 	}
-	return condition(kind, true, v1alpha1.ReasonWritesHeld, "each acknowledged write is on %s and on at least %d of its replicas",
-		rp.status.Primary, want)
+	return rp.words.writesHeld(want)
 }

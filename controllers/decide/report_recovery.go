@@ -62,7 +62,7 @@ func (rp report) recoveryAfter(choice *Choice) *v1alpha1.RecoveryStatus {
 		next.Epoch = int64(rp.facts.oldPrimary().Epoch)
 	}
 	hadOwnData := !rp.facts.followsOrigin() && !rp.facts.firstElection()
-	writesMayBeLost := !rp.facts.keepsQuorum() || rp.facts.lossAccepted()
+	writesMayBeLost := !rp.facts.keepsQuorum() || rp.facts.lossAccepted() || choice.ByConsent
 	switch r := rp.source.restoreOf(m); {
 	case rp.source.hasRestored(m):
 		rp.describeRestore(next, r, m)

@@ -19,6 +19,8 @@ type stakes struct {
 
 	keepsPromise, keepsQuorum   bool // as in promise.go
 	promised, replicasForWrites int
+	// adapts says that mode Auto is in force, which goes on after a bounded loss, and isEphemeral that no loss is worth a question.
+	adapts, isEphemeral bool
 	// startsEmptyByConsent says that the cluster may go on without any data only if a person says so, and nobody has.
 	startsEmptyByConsent bool
 
@@ -37,6 +39,7 @@ func (el election) weighing(b Ballot, best Candidate, members []Member) weighing
 		replacesBlocked: b.passedOver != "" || el.replacesBlockedPrimary(), target: b.Target,
 		keepsPromise: fs.keepsPromise(), keepsQuorum: fs.keepsQuorum(),
 		promised: el.status.PromisedReplicas(), replicasForWrites: fs.replicasForWrites(),
+		adapts: fs.adapts() && fs.keepsAuto(), isEphemeral: el.cluster.Spec.Storage.Ephemeral,
 		startsEmptyByConsent: el.source.startsEmptyByConsent() && !isChosenByName,
 		accepted:             accepted, chosen: accepted || isChosenByName,
 	}}

@@ -36,7 +36,10 @@ func (rp report) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 		st.StaleBelowOffset = staleToStore(st.StaleBelowOffset, rp.primary.View.Status.Recency)
 	}
 	st.EvictionsBlocked = redundancyOf(rp.facts).evictions().Blocked
-	st.Standby = rp.standbySeen()
+	st.Standby, st.Copies = rp.standbySeen(), 1
+	if rp.facts.keepsQuorum() {
+		st.Copies += st.SyncReplicas
+	}
 	rp.countEvictions(st.Recovery)
 	if rp.facts.movesIn() {
 		st.Bootstrap.Link, st.Bootstrap.LagBytes = "", rp.source.originLag()

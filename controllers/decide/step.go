@@ -90,6 +90,8 @@ type Choice struct {
 	Standing   Standing
 	Proof      Ended    // that the old primary has ended; empty when its lease was waited out
 	Voters     []string // nil: they stay as they are
+	// ByConsent says that the choice may lack acknowledged writes, by the consent of a person or of mode Auto.
+	ByConsent bool
 }
 
 // Acts reports whether the step does anything.

@@ -142,7 +142,10 @@ func Committed(c *v1alpha1.LockstepCluster, step Step, obs Observation, fenced, 
 	if kept := rp.election.lastWrite(rp.election.ballot(step.Epoch, f.From, ""), rp.obs.Members).ofPlannedMove; kept != nil {
 		f.KeepOffset = new(min(*kept, offset)) // a person may have accepted the loss of the rest
 	}
-	f.ElectedByConsent = rp.facts.lossAccepted()
+	if f.From == "" && rp.facts.adapts() && st.SyncTarget == nil {
+		st.SyncTarget = syncTarget(st.SyncReplicas, now) // there are no earlier writes that the mode would have to wait for
+	}
+	f.ElectedByConsent = rp.facts.lossAccepted() || choice.ByConsent
 	f.AcknowledgedWritesKept = rp.facts.keepsQuorum() && !f.ElectedByConsent && choice.Standing.continuesLineage() &&
 		f.LostBefore == nil && !f.LostBeforeUnknown
 	st.Ancestors, st.Recovery, st.SlotFloor = rp.source.ancestorsAfter(choice), rp.recoveryAfter(choice), floorAfter(c, choice)

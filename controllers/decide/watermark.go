@@ -8,6 +8,8 @@ import "github.com/lockstep-db/lockstep/api/instance"
 type Watermark struct {
 	History instance.History // without an ID: nothing was seen
 	Offset  int64
+	// Unsynced is how much of that a power loss may take, because only replicas made it safe.
+	Unsynced int64
 }
 
 // NoteLog takes in what a status says of the log on disk.
@@ -20,7 +22,8 @@ func (v *View) NoteLog(st *instance.Status) {
 		kept = max(kept, min(st.Sync.HeldOffset, st.Log.WrittenOffset-st.Log.HeartbeatBytes)) // clients were answered up to there
 	}
 	if kept >= v.Watermark.Offset || v.Watermark.supersededBy(st) {
-		v.Watermark = Watermark{st.History, min(kept, *st.Offset)}
+		kept = min(kept, *st.Offset)
+		v.Watermark = Watermark{st.History, kept, max(0, kept-st.Log.SyncedOffset)}
 	}
 }
 
@@ -40,4 +43,10 @@ func (v View) rolledBack(l Lineage) bool {
 		mark.Offset = min(mark.Offset, l.PreviousThrough) // the rest was a divergent tail
 	}
 	return st.Offset != nil && *st.Offset < mark.Offset && l.standingOf(st.InstanceID, mark.History, mark.Offset).Eligible()
+}
+
+// lostSyncedWrites is rolledBack by more than a power loss explains.
+func (v View) lostSyncedWrites(l Lineage) bool {
+	v.Watermark.Offset -= v.Watermark.Unsynced
+	return v.rolledBack(l)
 }

@@ -107,19 +107,37 @@ func (w weighing) asksToStartEmpty() bool {
 // Each write that the promise keeps is on promised+1 voters. A gap is a voter that may have, or may have acknowledged, a write that
 // the best candidate lacks. With at most promised gaps, one holder of each write is no gap, so the best candidate has the write.
 func (w weighing) keepPromise() *Step {
-	if !w.keepsPromise || w.accepted || w.asksToStartEmpty() {
+	if !w.keepsPromise || w.accepted || w.asksToStartEmpty() || w.isProven() || w.waitsInVain() {
 		return nil
 	}
-	promised, gaps := w.promised, w.gaps()
-	overlooked := slices.IndexFunc(gaps, func(g gap) bool { return g.kind == gapAhead })
-	switch {
-	case w.reaches(w.end.byFiles), len(gaps) <= promised && overlooked < 0:
-		return nil
-	case overlooked >= 0:
-		return w.ask(waitWouldLose{best: w.best.Name, gaps: gaps[overlooked : overlooked+1]})
+	gaps := w.gaps()
+	if overlooked := slices.IndexFunc(gaps, gap.isOverlooked); overlooked >= 0 {
+		gaps = gaps[overlooked : overlooked+1]
 	}
-	return w.ask(waitWouldLose{best: w.best.Name, holders: promised + 1, gaps: gaps})
+	return w.ask(waitWouldLose{best: w.best.Name, holders: w.promised + 1, gaps: gaps})
 }
+
+// isProven reports whether the best candidate has every write that the promise keeps.
+func (w weighing) isProven() bool {
+	gaps := w.gaps()
+	return w.reaches(w.end.byFiles) || (len(gaps) <= w.promised && !slices.ContainsFunc(gaps, gap.isOverlooked))
+}
+
+// waitsInVain reports whether mode Auto goes on although a write may be lost: no gap can bring a write back, and one holder of each
+// write has kept its volume, so that only the unsynced end of an AOF is missing.
+func (w weighing) waitsInVain() bool {
+	lostVolumes := 0
+	for _, g := range w.gaps() {
+		h := w.of(g.name)
+		if h.mayReturn || (h.answered && w.isAhead(h)) {
+			return false
+		}
+		lostVolumes += oneIf(!h.hasAllSynced)
+	}
+	return w.adapts && (lostVolumes <= w.promised || w.isEphemeral)
+}
+
+func (g gap) isOverlooked() bool { return g.kind == gapAhead }
 
 // gaps returns the voters that are gaps, and any instance with more data that only a person's choice keeps from leading.
 func (w weighing) gaps() (gaps []gap) {

@@ -286,6 +286,9 @@ func (w waitWouldLose) explain(wd wording) string {
 	if bound := storedPromise(wd.status).maxLoss; bound > 0 {
 		risk = fmt.Sprintf("more than %v of acknowledged writes (durability.maxLoss)", bound)
 	}
+	if wd.facts.isAlone() && w.gaps[0].kind != gapAhead {
+		why = "no replica was in reach, so the last writes may be on its volume only: " + strings.Join(words, "; ")
+	}
 	return fmt.Sprintf("the primary %s is lost, and a failover could lose %s: "+
 		"%s. The failover continues when enough instances are back.%s To %s: %s%s",
 		wd.facts.oldPrimary().Name, risk, why, wd.otherCopies(), way, wd.acceptLossCommand(), wd.wayWithExcluded())

@@ -31,7 +31,11 @@ func (wd wording) wayOutOfRefusal() string {
 
 // wayWithoutQuorum continues the message of a primary whose writes too few replicas acknowledge.
 func (wd wording) wayWithoutQuorum() string {
-	return wd.absentReplicas() + wd.wayByResync() + ". To accept writes without replicas, and give up what spec.durability promises: " + wd.asyncCommand()
+	if wd.facts.adapts() {
+		return ". The operator is about to replace the primary, or to let it go on alone"
+	}
+	return wd.absentReplicas() + wd.wayByResync() + ". To accept writes without replicas, and give up what spec.durability promises: " +
+		wd.durabilityCommand(`{"mode":"Async","maxLoss":null,"minSyncReplicas":null}`)
 }
 
 // wayByResync advises the rebuild of a replica whose server keeps exiting, as it does on damaged files. That gives up no write, because
@@ -73,9 +77,9 @@ func (wd wording) absentReplicas() string {
 	return ". Writes resume when enough replicas are back: " + strings.Join(absent, ", ")
 }
 
-// asyncCommand changes the cluster, or the set of which the cluster is a shard, to plain Async.
-func (wd wording) asyncCommand() string {
-	const durability = `{"durability":{"mode":"Async","maxLoss":null,"minSyncReplicas":null}}`
+// durabilityCommand patches spec.durability of the cluster, or of the set of which the cluster is a shard.
+func (wd wording) durabilityCommand(patch string) string {
+	durability := `{"durability":` + patch + `}`
 	if set := wd.cluster.ShardSet(); set != "" {
 		return fmt.Sprintf(`kubectl patch lss %s -n %s --type merge -p '{"spec":{"template":%s}}'`, set, wd.cluster.Namespace, durability)
 	}

@@ -32,7 +32,7 @@ const apiName = "api"
 
 func newAPIServer(w *world, instances int32) *apiServer {
 	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "demo", UID: "first", Generation: 1, ResourceVersion: "1"}}
-	c.Spec.Instances = instances
+	c.Spec.Instances, c.Spec.Durability.Mode = instances, v1alpha1.DurabilityAsync
 	v1alpha1.SetDefaults(c)
 	return &apiServer{world: w, cluster: c}
 }
@@ -57,6 +57,7 @@ func (a *apiServer) update(next *v1alpha1.LockstepCluster) error {
 	if len(next.Status.Voters) > len(a.cluster.Status.Voters) {
 		a.world.votersAdded()
 	}
+	a.world.targetStored(a.cluster, next)
 	a.world.checksStored(a.cluster, next)
 	a.publish(next)
 	return nil

@@ -14,6 +14,7 @@ import (
 var (
 	everyNth     = flag.Int("situations-every", 40, "play every so-manieth situation of lasting faults; 1 plays all")
 	oneSituation = flag.String("situation", "", "play this situation alone, and print its transcripts, as in \"quorum killed well lags\"")
+	onlyPrefix   = flag.String("situations-of", "", "play only situations that begin with this, as in \"auto killed\"")
 	updateTable  = flag.Bool("update-table", false, "play all situations, and write "+availabilityTable)
 )
 
@@ -29,13 +30,17 @@ const tableHeading = `# What a cluster does when each instance has one lasting f
 `
 
 // situations lists all of two and three instances, and a sample of those with five, with ephemeral storage and of a shard.
-func situations() (all []situation) {
+func situations() []situation {
+	return append(situationsOf(sortedKeys(durabilities)...), situationsOf(auto)...)
+}
+
+func situationsOf(modes ...string) (all []situation) {
 	dice := rand.New(rand.NewPCG(17, 17))
 	draw := func(states []state) state { return states[dice.IntN(len(states))] }
 	// Without a volume there is nothing to mount again, and a new pod would lose the data that the kubelet's back-off holds up.
 	needsVolume := func(s state) bool { return s.name == "shut-down" || s.name == "backed-off" || s.name == "pending" }
 	ofEphemeral := func(states []state) []state { return slices.DeleteFunc(slices.Clone(states), needsVolume) }
-	for _, durability := range sortedKeys(durabilities) {
+	for _, durability := range modes {
 		for _, primary := range slices.Concat(statesOfAnyInstance, plannedMoves) {
 			for n, first := range statesOfAReplica {
 				all = append(all, situation{durability: durability, primary: primary, replicas: []state{first}})
@@ -56,7 +61,7 @@ func situations() (all []situation) {
 			all = append(all, situation{durability, withoutVolumes, draw(ofEphemeral(statesOfAnyInstance)), three})
 		}
 	}
-	for _, durability := range sortedKeys(durabilities) {
+	for _, durability := range modes {
 		for range 30 {
 			replicas := []state{draw([]state{well, draw(statesOfAReplica)}), draw(statesOfAReplica)}
 			all = append(all, situation{durability, asShard, draw(statesOfAnyInstance), replicas})
@@ -103,7 +108,7 @@ func inSituation(name string) func(seed uint64) *world {
 func TestWritesReturnWheneverTheyCan(t *testing.T) {
 	var chosen []situation
 	for n, s := range situations() {
-		if *updateTable || (*oneSituation == "" && n%*everyNth == 0) || s.String() == *oneSituation {
+		if *updateTable || (*oneSituation == "" && n%*everyNth == 0 && strings.HasPrefix(s.String(), *onlyPrefix)) || s.String() == *oneSituation {
 			chosen = append(chosen, s)
 		}
 	}

@@ -34,7 +34,7 @@ const (
 
 // situation is a cluster, and a state for each of its instances.
 type situation struct {
-	durability string // a key of durabilities
+	durability string // auto, or a key of durabilities
 	variant    variant
 	primary    state
 	replicas   []state
@@ -52,6 +52,16 @@ var durabilities = map[string]v1alpha1.DurabilitySpec{
 	"async":    {Mode: v1alpha1.DurabilityAsync},
 	"max-loss": withinBound(5 * time.Second),
 	"quorum":   {Mode: v1alpha1.DurabilityQuorum},
+}
+
+// auto is no key of durabilities, whose order fixes the samples of the table.
+const auto = "auto"
+
+func durabilityOf(name string) v1alpha1.DurabilitySpec {
+	if name == auto {
+		return v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityAuto}
+	}
+	return durabilities[name]
 }
 
 // order says whose faults come first.
@@ -90,10 +100,10 @@ func (a *acknowledgements) note(now time.Duration) {
 
 // newLastingWorld has a healthy cluster with one operator, on a network without random delays.
 func newLastingWorld(s situation, seed uint64) *world {
-	durability := durabilities[s.durability]
+	durability := durabilityOf(s.durability)
 	m := mutation{
 		lasting: true, disks: true, outage: true,
-		quorum: durability.Mode == v1alpha1.DurabilityQuorum, bounded: durability.MaxLoss != nil,
+		quorum: durability.Mode != v1alpha1.DurabilityAsync, auto: s.durability == auto, bounded: durability.MaxLoss != nil,
 	}
 	w := newEmptyWorld(rand.New(rand.NewPCG(seed, 7)), m)
 	w.smooth, w.settings = true, settings(true, "everysec")
@@ -117,7 +127,11 @@ func newLastingWorld(s situation, seed uint64) *world {
 		}
 	})
 	w.mustSoon("begin", func() bool {
-		return w.isWhole() && w.acks.last > 0 && (w.api.cluster.Status.PromisedReplicas() > 0) == durability.NeedsReplicas()
+		promised := w.api.cluster.Status.PromisedReplicas()
+		if m.auto {
+			return w.isWhole() && w.acks.last > 0 && promised == (1+len(s.replicas))/2
+		}
+		return w.isWhole() && w.acks.last > 0 && (promised > 0) == durability.NeedsReplicas()
 	})
 	w.run(w.now + 2*time.Second) // until the first writes are synced, and the operator's first lease has run out
 	return w
@@ -323,7 +337,10 @@ func playSituation(s situation, o order, seed uint64) (*world, string) {
 	if after := w.meetDuty(time.Second); !strings.HasSuffix(after, ":served") {
 		outcome += ",then:" + after
 	}
-	w.mustSoon("recover", w.isWholeAndMounted)
+	w.mustSoon("recover", func() bool {
+		c := w.api.cluster
+		return w.isWholeAndMounted() && (!w.mutation.auto || c.Status.SyncReplicas == c.Spec.Instances/2)
+	})
 	return w, outcome
 }
 

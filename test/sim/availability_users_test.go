@@ -32,11 +32,11 @@ func grid(table []string) string {
 
 func gridCell(table []string, primary, replica string) string {
 	var letters []string
-	for _, durability := range sortedKeys(durabilities) {
+	for _, durability := range append([]string{auto}, sortedKeys(durabilities)...) {
 		prefix := fmt.Sprintf("%s %s well %s | ", durability, primary, replica)
 		line := table[slices.IndexFunc(table, func(line string) bool { return strings.HasPrefix(line, prefix) })]
 		results := strings.Split(strings.TrimPrefix(line, prefix), " | ")
-		letter := strings.ToUpper(durability[:1])
+		letter := map[string]string{auto: "D", "async": "A", "max-loss": "M", "quorum": "Q"}[durability]
 		switch serves := func(order int) bool { return strings.HasPrefix(results[order], "serve:served") }; {
 		case serves(0) && serves(1):
 			letters = append(letters, letter)

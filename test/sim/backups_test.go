@@ -46,6 +46,9 @@ func (w *world) restoreStatus(backup *v1alpha1.LockstepClusterStatus) {
 // chooseData is a person whom the operator has just asked which of two volumes can go, and who knows.
 func (w *world) chooseData() {
 	o, step := w.leader(), w.leadersStep()
+	if w.asksToStartEmpty() {
+		w.followAdvice()
+	}
 	if step.Why != decide.WhyDiverged {
 		return
 	}

@@ -256,7 +256,8 @@ func (w *world) checkChoice(s *server, choice *decide.Choice) {
 		w.fail("G10: %s is to lead without data, and another instance has a copy", s.name)
 	case w.archive != nil && len(w.archive.latest) > 0 && c.Annotations[v1alpha1.AnnotationStartEmpty] != fmt.Sprint(c.Status.Failover.FromEpoch):
 		w.fail("G10: %s is to lead without data, and the archive has %d writes", s.name, len(w.archive.latest))
-	case w.archive == nil && len(w.clients.line) > 0 && w.clients.accepted != c.Status.Failover.FromEpoch:
+	case w.archive == nil && !c.Spec.Storage.Ephemeral && !c.AwaitsFirstSlots() && len(w.clients.line) > 0 &&
+		w.clients.accepted != c.Status.Failover.FromEpoch:
 		w.fail("G10: %s is to lead without data, and nobody was asked", s.name)
 	default:
 		w.note("the cluster goes on empty")
@@ -396,7 +397,9 @@ func TestMistakesInDisastersAreCaught(t *testing.T) {
 	}
 	catch(t, []mutation{
 		{name: "a standby takes any full resync", disasters: true, unguarded: true},
-		{name: "the archive is forgotten", disasters: true, wrong: believing(func(c *v1alpha1.LockstepCluster, _ []decide.Member) { c.Spec.Backup = nil })},
+		{name: "the archive is forgotten", disasters: true, wrong: believing(func(c *v1alpha1.LockstepCluster, _ []decide.Member) {
+			c.Spec.Backup, c.Spec.Storage.Ephemeral = nil, true // or the operator would ask before it starts empty
+		})},
 		{name: "the archive counts only when all volumes are empty", from: 41, disasters: true, wrong: func(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
 			obs.Archive = control.End{AskedAt: now}
 			return decide.Decide(c, obs, now)

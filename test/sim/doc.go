@@ -14,6 +14,7 @@
 //	invariants_test.go what has to hold after each event
 //	clients_test.go    what has to hold of each reply
 //	quorum_test.go     the same in quorum mode, and its own mistakes
+//	auto_test.go       mode Auto: its promises, and a second fault at each step between "with replicas" and "alone"
 //	bound_test.go      durability.maxLoss, and stale replicas. slow_test.go: links and replicas that lag
 //	drains_test.go     planned moves while replicas lag. ways_out_test.go: instances stay away, and a person follows the advice
 //	shortcut_test.go   a replica returns over a slow link, and takes a full resync because that is quicker

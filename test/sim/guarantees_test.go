@@ -118,6 +118,12 @@ var plantedFaults = []plantedFault{
 	{"G4", "early-ceiling", "a ceiling from before a replica's last acknowledgement counts", lastHoldersFail, 1},
 	{"G4", "unfenced-word", "a replica's last status counts although it may have acknowledged more", lastHoldersFail, 1},
 	{"G13", "any-files", "the primary's AOF counts as whole after a power loss", powerLossUnderBound, 1},
+	{"G18", "alone-unsynced", "a primary that is alone does not wait for its sync", aloneAndBack, 1},
+	{"G18", "held-replies-escape", "replies that have waited for replicas leave before the sync", aloneAndBack, 1},
+	{"G18", "alone-too-early", "the primary goes on alone before the status says so", aloneAndBack, 1},
+	{"G18", "unstored-target", "the number of replicas is chosen anew in each decision, and not stored", aloneAndBack, 1},
+	{"G18", "hasty-consent", "the operator accepts a loss while a holder may return", inAuto, 1},
+	{"G18", "unbounded-consent", "the operator accepts the loss of a lone primary's volume", inAuto, 1},
 	{"a hanging disk", "hung-elected", "only a disk that answers with an error is passed over", hangingReplica, 12},
 	{"a slow disk", "long-is-hung", "a disk is judged by one call, whatever it completes meanwhile", crawlingDisks, 1},
 	{"S1", "doubted-served", "the source's successor serves slots that it may have handed over", inShards, 33},
@@ -225,7 +231,9 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/weigh.go": {
 		{`case h.answered && w.isAhead(h):`, `case h.ahead == gapAheadButExcluded && planted("excluded-holder"): continue; $`},
-		{`case w.reaches(w.end.byFiles),`, `$ planted("uncounted-holders"),`},
+		{`return w.reaches(w.end.byFiles) ||`, `$ planted("uncounted-holders") ||`},
+		{`if h.mayReturn ||`, `if h.mayReturn && !planted("hasty-consent") ||`},
+		{`(lostVolumes <= w.promised ||`, `$ planted("unbounded-consent", "hasty-consent") ||`},
 		{`if kept == nil ||`, `$ planted("drain-as-crash") ||`},
 		{`followers < w.replicasForWrites`, `$ && !planted("lone-successor")`},
 		{`if !isStale ||`, `$ planted("stale-elected") ||`},
@@ -280,7 +288,28 @@ var faultPlantings = map[string][][2]string{
 	"server/replication/commit/catch_up.go": {
 		{`return u != nil &&`, `$ !planted("writers-unpaced") &&`},
 	},
+	"server/replication/commit/alone.go": {
+		{`if c.alone() && c.Quorum()`, `$ && !planted("held-replies-escape")`},
+	},
+	"server/replication/commit/log_claim.go": {
+		{`c.node.OwesSyncs(), c.alone():`, `c.node.OwesSyncs(), c.alone() && !planted("alone-unsynced"):`},
+		{`cfg.AppendFsync == "always", c.alone():`, `cfg.AppendFsync == "always", c.alone() && !planted("alone-unsynced"):`},
+	},
+	"controllers/decide/auto.go": {
+		{`if stored == nil || want != stored.Replicas {`, `
+			if stored != nil && want == 0 && planted("alone-too-early") { return }
+			if stored != nil && planted("unstored-target") { return }; $`},
+	},
+	"controllers/decide/promise.go": {
+		{`return promise{replicas: int(target.Replicas)}`, `
+			if planted("unstored-target") && fs.primaryActs() {
+				in := fs.primary.View.Status.Sync
+				if in != nil { return promise{replicas: upkeep{input: fs.input, facts: fs}.replicasInReach(in.Replicas)} }
+			}; $`},
+	},
 	"controllers/decide/quorum.go": {
+		{`return uk.syncTermsOf(promised.and(want),`, `
+			if planted("alone-too-early") && uk.replicasInReach(in.Replicas) == 0 { return uk.syncTermsOf(promise{}, "", nil) }; $`},
 		{`&& uk.writesAreSettled():`, `&& (uk.writesAreSettled() || planted("unsettled-bound")):`},
 	},
 	"server/replication/commit/bound.go": {

@@ -190,6 +190,9 @@ func (w *world) truth() oracle.State {
 	if c.Spec.Durability.NeedsReplicas() {
 		state.MinSync = int(c.Spec.Instances) / 2
 	}
+	if w.promisesAuto() {
+		state.Adapts, state.MinSync = true, int(c.Status.SyncReplicas) // checkCopies holds the cluster to that number
+	}
 	if bound := c.Spec.Durability.MaxLoss; bound != nil {
 		state.MaxLoss = bound.Duration
 	}
@@ -265,7 +268,7 @@ func (w *world) checkSuccessor(s *server) {
 			w.fail("G17: the empty %s is chosen, although %s runs and has data", s.name, other.Name)
 		}
 	}
-	old, unbounded := w.clients.primary, !w.api.cluster.Spec.Durability.NeedsReplicas()
+	old, unbounded := w.clients.primary, w.isPlainAsync()
 	isReplaced := w.api.cluster.Status.Failover.Reason == v1alpha1.FailoverPrimaryBlocked && w.clients.accepted == 0
 	if lost := missing(old.writes, s.writes); unbounded && isReplaced && len(lost) > 0 {
 		w.fail("G17: %s replaces the running primary %s, and lacks %d of its writes", s.name, old.name, len(lost))
@@ -281,10 +284,15 @@ func (w *world) checkRemount(s *server) {
 	}
 	inLine := s.writes[:commonPrefix(s.writes, w.clients.line)]
 	replaceable := func(other *server) bool {
-		succeeds := !w.api.cluster.Spec.Durability.NeedsReplicas() && w.api.cluster.Status.Failover != nil && !other.disk.shutDown
+		succeeds := w.isPlainAsync() && w.api.cluster.Status.Failover != nil && !other.disk.shutDown
 		return other != s && other.alive && (succeeds || len(missing(inLine, other.writes)) == 0)
 	}
 	if i := s.truth(); s.alive && i.Has > i.Synced && !slices.ContainsFunc(w.servers, replaceable) {
 		w.fail("G17: the pod of %s goes, and only its memory has the last writes", s.name)
 	}
+}
+
+func (w *world) isPlainAsync() bool {
+	d := w.api.cluster.Spec.Durability
+	return d.Mode == v1alpha1.DurabilityAsync && d.MaxLoss == nil
 }

@@ -55,7 +55,9 @@ func (w *world) restartAll(leave func(*server)) {
 
 // checkWatermarks fails if a decision asks a person only because of watermarks, although no volume has gone back.
 func (w *world) checkWatermarks(d decide.Decision, c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) {
-	if d.Step.Why == decide.WhyWouldLose && !w.mutation.rollsBack && withoutWatermarks(c, obs, now).Step.Why != decide.WhyWouldLose {
+	// A planted mistake may wait for other reasons, and must not count as caught for that.
+	isExempt := w.mutation.rollsBack || w.mutation.wrong != nil
+	if d.Step.Why == decide.WhyWouldLose && !isExempt && withoutWatermarks(c, obs, now).Step.Why != decide.WhyWouldLose {
 		w.fail("a watermark holds up the election without a reason: %s", d.Step.Message)
 	}
 }

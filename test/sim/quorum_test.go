@@ -19,10 +19,11 @@ var quorumSeeds = flag.Int("quorum-seeds", 60, "how many seeds to run in quorum 
 
 // promises is what clients were told.
 type promises struct {
-	answered []int // writes that were acknowledged, in their order
-	accepted int64 // the epoch of the primary whose last writes a person has given up; 0: none
-	asked    int64 // the epoch for which the operator asked for that when it was last looked at
-	given    int   // how often a loss was accepted
+	answered []int        // writes that were acknowledged, in their order
+	accepted int64        // the epoch of the primary whose last writes a person has given up; 0: none
+	asked    int64        // the epoch for which the operator asked for that when it was last looked at
+	alone    map[int]bool // writes that no replica had when they were acknowledged
+	given    int          // how often a loss was accepted
 }
 
 // promising reports whether an answer is a promise: the mode is in force, and elections go by it.
@@ -31,13 +32,14 @@ func (w *world) promising() bool {
 		return false // a story without an operator
 	}
 	c := w.api.cluster
-	return c.Spec.Durability.Mode == v1alpha1.DurabilityQuorum && c.Status.SyncReplicas > 0
+	return w.promisesAuto() || (c.Spec.Durability.ResolvedMode() != v1alpha1.DurabilityAsync && c.Status.SyncReplicas > 0)
 }
 
 func (w *world) answered(s *server, write int) {
 	if !w.promising() {
 		return
 	}
+	w.checkCopies(s, write)
 	c := &w.clients
 	if s != c.primary && len(missing([]int{write}, c.line)) > 0 {
 		w.fail("G4: %s acknowledged write %d, which %s, the primary since, does not have", s.name, write, c.primary.name)
@@ -68,7 +70,7 @@ func (w *world) keptPromises(s *server, epoch uint64) {
 	if len(lost) == 0 {
 		return
 	}
-	if !c.givenUp[epoch] {
+	if !c.givenUp[epoch] && !w.isExcusedInAuto(lost, epoch) {
 		w.fail("G4: %s became the primary of epoch %d without %d of %d acknowledged writes, the first of them %d", s.name, epoch, len(lost), len(c.answered), lost[0])
 		return
 	}
@@ -108,6 +110,10 @@ func (w *world) asksToStartEmpty() bool {
 // changeDurability is a user who changes the promise.
 func (w *world) changeDurability() {
 	if w.now >= peaceFrom {
+		return
+	}
+	if w.mutation.auto {
+		w.changeAuto()
 		return
 	}
 	d := v1alpha1.DurabilitySpec{Mode: v1alpha1.DurabilityQuorum}
@@ -180,8 +186,8 @@ func withForgetfulVoters(c *v1alpha1.LockstepCluster, obs decide.Observation, no
 // withLargePromise has elections go by two replicas, without having told the primary.
 func withLargePromise(c *v1alpha1.LockstepCluster, obs decide.Observation, now time.Time) decide.Decision {
 	d := decide.Decide(c, obs, now)
-	if two := int32(2); !d.Step.Acts() && c.Status.SyncReplicas == 1 && d.SyncReplicas == nil {
-		d.SyncReplicas = &two
+	if !d.Step.Acts() && c.Status.SyncReplicas == 1 && d.Promise == nil {
+		d.Promise = &decide.StoredPromise{SyncReplicas: 2}
 	}
 	return d
 }

@@ -29,7 +29,7 @@ func (m *mutation) switches() map[string]*bool {
 	return map[string]*bool{"quorum": &m.quorum, "leases": &m.leases, "leaders": &m.leaders, "always": &m.syncsWrites, "blackout": &m.losesPower,
 		"rollback": &m.rollsBack, "restore": &m.restoresStatus, "outage": &m.outage, "aof": &m.appendOnly, "disasters": &m.disasters,
 		"corruption": &m.corrupts, "dispute": &m.disputes, "volumes": &m.volumes, "starvation": &m.starves, "bounded": &m.bounded,
-		"disks": &m.disks}
+		"disks": &m.disks, "auto": &m.auto}
 }
 
 // heading is the first line of a transcript.
@@ -116,6 +116,7 @@ func historyScenarios() []func(uint64) *world {
 		oneOf(foreignVolume, restart, inCorruption, inCorruptQuorum, inDispute, recreation),
 		oneOf(scenario(mutation{bounded: true}), boundedLag, staleReplicas, moveWhileReplicasLag, awayForGood, earlierHistory,
 			amongDiskFaults, hangingReplica, failingPrimary),
+		inAuto, oneOf(autoScenarios...),
 	}
 }
 

@@ -39,6 +39,8 @@ type mutation struct {
 
 	// quorum is no mistake: the cluster is to acknowledge what replicas hold.
 	quorum bool
+	// auto is none either: with quorum, the mode is Auto.
+	auto bool
 	// bounded is none either: the cluster has durability.maxLoss.
 	bounded bool
 	// leases is no mistake either: the spec asks for longer and shorter ones.
@@ -107,7 +109,7 @@ func newWorld(seed uint64, m mutation) *world {
 	}
 	w.api = newAPIServer(w, int32(instances))
 	if m.quorum {
-		w.api.cluster.Spec.Durability.Mode = v1alpha1.DurabilityQuorum
+		w.api.cluster.Spec.Durability.Mode = m.mode()
 	}
 	if m.bounded {
 		w.api.cluster.Spec.Durability = withinBound([]time.Duration{2 * time.Second, time.Minute}[w.rng.IntN(2)])
@@ -268,7 +270,7 @@ const (
 func (w *world) scale() {
 	now := int(w.api.cluster.Spec.Instances)
 	least := 1
-	if w.mutation.quorum || w.mutation.bounded {
+	if (w.mutation.quorum || w.mutation.bounded) && w.api.cluster.Spec.Durability.Mode != v1alpha1.DurabilityAuto {
 		least = 2 // the API server asks for that
 	}
 	next := max(least, min(now+[]int{-2, -1, 1, 2}[w.rng.IntN(4)], len(w.servers)))

@@ -622,8 +622,8 @@ spec:
                         maxLength: 32
                         type: string
                         x-kubernetes-validations:
-                        - message: durability.mode must be Async or Quorum
-                          rule: self in ['Async', 'Quorum']
+                        - message: durability.mode must be Auto, Async or Quorum
+                          rule: self in ['Auto', 'Async', 'Quorum']
                     type: object
                   failover:
                     default:
@@ -2140,7 +2140,8 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - message: 'durability.mode Quorum needs at least 2 instances: a single
-                    one has no replica that could hold its writes'
+                    one has no replica that could hold its writes; mode Auto suits
+                    any number'
                   rule: '!has(self.durability) || !has(self.durability.mode) || self.durability.mode
                     != ''Quorum'' || !has(self.instances) || self.instances >= 2'
                 - message: 'durability.maxLoss needs at least 2 instances: a single

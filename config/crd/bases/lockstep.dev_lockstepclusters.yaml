@@ -37,6 +37,9 @@ spec:
     - jsonPath: .status.memory.usage
       name: Memory
       type: string
+    - jsonPath: .status.copies
+      name: Copies
+      type: integer
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -757,7 +760,7 @@ spec:
                 default: {}
                 description: |-
                   durability says when a write is acknowledged: once the primary has it (mode Async), or once
-                  replicas have it too (mode Quorum), so that a failover loses none. It also says when the AOF is synced.
+                  replicas have it too (modes Auto and Quorum), so that a failover loses none. It also says when the AOF is synced.
                 properties:
                   fsync:
                     description: |-
@@ -803,14 +806,16 @@ spec:
                   mode:
                     default: Async
                     description: |-
-                      mode of acknowledgement. Async: a write is acknowledged when the primary has it, and a failover reports how much
-                      may have been lost. Quorum: a write is acknowledged when minSyncReplicas replicas have it as well, nobody reads
-                      it before, and a failover that could lose one waits for your consent.
+                      mode of acknowledgement. Auto: a write is acknowledged when it is on a majority of the instances, or synced to the
+                      primary's volume while no replica is in reach, so that a failover loses none. With maxLoss, Auto means Async, and
+                      with only minSyncReplicas it means Quorum. Async: a write is acknowledged when the primary has it, and a failover
+                      reports how much may have been lost. Quorum: a write is acknowledged when minSyncReplicas replicas have it as
+                      well, so writes stop without them, and a failover that could lose one waits for your consent.
                     maxLength: 32
                     type: string
                     x-kubernetes-validations:
-                    - message: durability.mode must be Async or Quorum
-                      rule: self in ['Async', 'Quorum']
+                    - message: durability.mode must be Auto, Async or Quorum
+                      rule: self in ['Auto', 'Async', 'Quorum']
                 type: object
               failover:
                 default:
@@ -3591,7 +3596,8 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: 'durability.mode Quorum needs at least 2 instances: a single
-                one has no replica that could hold its writes'
+                one has no replica that could hold its writes; mode Auto suits any
+                number'
               rule: '!has(self.durability) || !has(self.durability.mode) || self.durability.mode
                 != ''Quorum'' || !has(self.instances) || self.instances >= 2'
             - message: 'durability.maxLoss needs at least 2 instances: a single one
@@ -4231,6 +4237,13 @@ spec:
                     - startedAt
                     type: object
                 type: object
+              copies:
+                description: copies is how many instances have each write by the time
+                  that it is acknowledged.
+                format: int32
+                maximum: 2147483647
+                minimum: -2147483648
+                type: integer
               diskWindow:
                 description: |-
                   diskWindow is like window, with the AOF on the primary's disk, which goes further back. Absent while it is not
@@ -5049,6 +5062,27 @@ spec:
                 maximum: 2147483647
                 minimum: -2147483648
                 type: integer
+              syncTarget:
+                description: |-
+                  syncTarget is what mode Auto has chosen for syncReplicas, by the replicas that are in reach. Absent while that
+                  mode is not in force. Operator state.
+                properties:
+                  replicas:
+                    description: replicas is how many replicas each write is to wait
+                      for. With 0, writes wait for the primary's own sync.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
+                    type: integer
+                  since:
+                    description: since is when that number was chosen.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                required:
+                - replicas
+                - since
+                type: object
               version:
                 description: version of the server that the primary runs.
                 type: string

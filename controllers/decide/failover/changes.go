@@ -38,6 +38,7 @@ type statusSummary struct {
 	leaseMembers                  int                    // the number of instances of which a majority renews the lease
 	leaseMillis                   int64                  // the lease's duration
 	syncSettled                   bool                   // the write quorum also covers the writes from before its last change
+	syncReplicas                  int                    // for how many replicas writes wait
 
 	// The data.
 	history              instance.History // the replication IDs
@@ -54,6 +55,7 @@ type statusSummary struct {
 
 	// The instance's replicas.
 	replicas, online, acking int   // how many are connected, are online, and have acknowledged an offset
+	silentReplicas           int   // how many have stopped acknowledging
 	slowLinks                int   // how many are falling behind
 	lagMillis                int64 // the sum of their lags up to instance.LagsAfter, which decide who may be evicted
 	replicasStale            bool  // writes have been unreplicated for too long
@@ -119,7 +121,9 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 	summary.disk, summary.diskShutDown = st.DiskVerdict(), st.DiskIsShutDown()
 	summary.replicasStale = st.Recency.ReplicasAreStale()
 	summary.replicasLag, summary.writersHeld = st.Recency.ReplicasLag(), st.Pacing.HeldBack
-	summary.syncSettled = st.Sync != nil && st.Sync.Settled
+	if st.Sync != nil {
+		summary.syncSettled, summary.syncReplicas = st.Sync.Settled, st.Sync.Replicas
+	}
 	if st.Refusal != nil {
 		summary.refusal = st.Refusal.Reason // without the message, which may hold growing numbers
 	}
@@ -149,6 +153,9 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		}
 		if r.AckedOffset != nil {
 			summary.acking++
+		}
+		if decide.IsSilent(r, st, detectionTimeout) {
+			summary.silentReplicas++
 		}
 		summary.lagMillis += min(r.LagMillis, instance.LagsAfter.Milliseconds())
 	}

@@ -96,9 +96,9 @@ func (d Driver) syncOrigin() error {
 func (d Driver) updateQuorum() error {
 	want := d.Decision
 	// What elections may assume about acknowledged writes is stored first and alone. A later decision sends the terms.
-	if want.SyncReplicas != nil {
+	if p := want.Promise; p != nil {
 		next := d.Cluster.DeepCopy()
-		next.Status.SyncReplicas, next.Status.LossBound = *want.SyncReplicas, want.LossBound
+		next.Status.SyncReplicas, next.Status.LossBound, next.Status.SyncTarget = p.SyncReplicas, p.LossBound, p.SyncTarget
 		return d.store(next)
 	}
 	storedLeaseMillis := d.Cluster.Status.LeaseMillis

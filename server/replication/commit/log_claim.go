@@ -57,7 +57,7 @@ func (c *Core) ConfiguredClaim() Claim {
 	switch cfg := c.host.Config(); {
 	case !cfg.AppendOnly:
 		return ClaimsNothing
-	case cfg.AppendFsync == "always":
+	case cfg.AppendFsync == "always", c.alone():
 		return ClaimsSynced
 	}
 	return ClaimsWritten
@@ -70,10 +70,11 @@ func (c *Core) AppendOnly() bool {
 }
 
 // SyncPolicy returns the effective value of appendfsync, which may be stricter than the configured value. Every write
-// is synced while the stored Claim promises that, or while this replica's primary counts only synced bytes.
+// is synced while the stored Claim promises that, while this replica's primary counts only synced bytes, and
+// while this primary is alone.
 func (c *Core) SyncPolicy() aof.Policy {
 	switch configured := c.host.Config().AppendFsync; {
-	case configured == "always", c.log.claim.stored == ClaimsSynced, c.node.OwesSyncs():
+	case configured == "always", c.log.claim.stored == ClaimsSynced, c.node.OwesSyncs(), c.alone():
 		return aof.Always
 	case configured == "no" && !c.log.keepSyncing:
 		return aof.Never

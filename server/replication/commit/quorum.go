@@ -63,21 +63,25 @@ func (c *Core) quorumAllows(t Ticket) bool {
 // replicas, the result turns the quorum off.
 func syncTerms(epoch uint64, t *instance.SyncTerms) link.SyncTerms {
 	if t == nil || t.Replicas == 0 {
-		return link.SyncTerms{Epoch: epoch}
+		return link.SyncTerms{Epoch: epoch, Alone: t != nil && t.Alone}
 	}
 	return link.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, Epoch: epoch, MaxLoss: millis(t.MaxLossMillis)}
 }
 
-// setSync applies the operator's quorum settings. Tracking starts afresh if the quorum is turned on or off, or if the
-// loss bound changes. Other changes, such as the number of replicas, concern only the node.
+// setSync applies the operator's quorum settings. Tracking starts afresh if the quorum is turned on or off, if the
+// loss bound changes, or if the primary begins or ceases to be alone. Other changes, such as the number of replicas, concern only the node.
 //
 // before is the grace period that the primary has kept until now. A shorter loss bound is phased in from there. A new role
 // has kept none, and passes 0.
 func (c *Core) setSync(t link.SyncTerms, before time.Duration) {
+	aloneChanges := t.Alone != c.alone()
 	c.node.SetSync(t)
-	on := t.Replicas > 0
-	if on == c.quorum.on && t.MaxLoss == c.quorum.maxLoss {
+	on := t.Replicas > 0 || t.Alone
+	if on == c.quorum.on && t.MaxLoss == c.quorum.maxLoss && !aloneChanges {
 		return
+	}
+	if aloneChanges {
+		c.changeAlone()
 	}
 	stopTimer(&c.quorum.pacerTimer)
 	c.sessions.resume = c.sessions.resume || c.Stuck() // blocking commands have waited

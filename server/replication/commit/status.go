@@ -54,7 +54,11 @@ func (c *Core) describeLog(st *instance.Status) {
 	if first := c.log.queue.First(); first > 0 {
 		st.Window.Disk = &instance.DiskWindow{FirstOffset: first, Bytes: max(0, c.node.Offset()-first+1), CapacityBytes: c.host.Config().DiskBacklogSize}
 	}
-	if st.Sync != nil && c.quorum.on && c.tickets.of(p.InFile) < c.quorum.began {
+	kept := p.InFile
+	if c.alone() {
+		kept = p.Synced
+	}
+	if st.Sync != nil && c.quorum.on && c.tickets.of(kept) < c.quorum.began {
 		st.Sync.Settled = false // writes that were acknowledged before the mode began are not in the AOF yet
 	}
 }

@@ -19,6 +19,8 @@ type SyncTerms struct {
 	Epoch uint64
 	// MaxLoss is for how long writes may be acknowledged before the replicas hold them; 0: not at all.
 	MaxLoss time.Duration
+	// Alone, with 0 Replicas, says that this server's own disk has to hold a write instead.
+	Alone bool
 }
 
 // prompt reports whether every reply waits for replicas.
@@ -41,7 +43,7 @@ type quorum struct {
 // everything as soon as they have applied it.
 func (n *Node) SetSync(t SyncTerms) {
 	q := &n.quorum
-	samePromise := q.terms.Replicas == t.Replicas && q.terms.MaxLoss == t.MaxLoss
+	samePromise := q.terms.Replicas == t.Replicas && q.terms.MaxLoss == t.MaxLoss && q.terms.Alone == t.Alone
 	if samePromise && q.terms.Epoch == t.Epoch && slices.Equal(q.terms.Instances, t.Instances) {
 		return
 	}

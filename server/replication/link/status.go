@@ -29,7 +29,7 @@ func (n *Node) Describe(st *instance.Status, now time.Duration) {
 	st.Divergence, st.CaughtUp = n.divergence, n.caughtUp
 	if n.leads {
 		t := n.quorum.terms
-		terms := instance.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, MaxLossMillis: t.MaxLoss.Milliseconds()}
+		terms := instance.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, MaxLossMillis: t.MaxLoss.Milliseconds(), Alone: t.Alone}
 		st.Sync = &instance.Sync{SyncTerms: terms, HeldOffset: n.Held(), Settled: n.Settled()}
 	}
 	st.OwnFrom = n.ownFrom

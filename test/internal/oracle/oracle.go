@@ -14,6 +14,7 @@ const (
 	restartWait    = 45 * time.Second       // G14: for an instance that Kubernetes restarts
 	quorumLeases   = 4                      // a primary refuses writes after so many leases without its replicas
 	refusalWait    = 3 * time.Second        // G17: a primary that refuses writes is replaced after this time
+	aloneAfter     = time.Second            // G18: a replica that is silent for this long stops counting
 	noticeTime     = time.Second            // until the operator has seen what the primary had when an instance exited
 )
 
@@ -50,7 +51,7 @@ func Owes(s State) Duty {
 // empty if there is none. An instance that has yet to start is awaited only if the chosen one is stale beside it (G14).
 func (s State) BetterThan(chosen Instance) string {
 	for n, i := range s.Instances {
-		passedOver := n == 0 && s.MinSync > 0 // G17 replaces a primary that cannot write, and G4 and G13 bound that loss
+		passedOver := n == 0 && s.keepsWrites() // G17 replaces a primary that cannot write, and G4 and G13 bound that loss
 		margin := staleAfter + noticeTime
 		if i.ready() {
 			margin = noticeTime
@@ -65,13 +66,17 @@ func (s State) BetterThan(chosen Instance) string {
 
 // obstacle applies the four conditions to the instances for which counts is true. If they hold, it returns the bound instead.
 func (s State) obstacle(counts func(Instance) bool) (first Obstacle, within time.Duration) {
-	s = s.afterCatchingUp(counts)
+	s = s.afterGoingAlone().afterCatchingUp(counts)
 	usable := slices.DeleteFunc(slices.Clone(s.Instances), func(i Instance) bool { return !counts(i) || !s.mayStart(i) })
 	old, within := s.Instances[0], s.Lease+failoverMargin
 	staysPrimary := s.Leads && old.ready() && !s.Evicted
 	if staysPrimary && s.hasReplicas(old, usable) {
 		switch {
-		case s.Moves && s.MinSync > 0 && len(usable) == s.MinSync+1:
+		case s.Adapts && s.isReplacedForItsReplicas(usable):
+			return "", within + s.waits(old) + aloneAfter
+		case s.Adapts && slices.ContainsFunc(s.Instances, func(i Instance) bool { return i.Disk != Works }):
+			return "", within + HungAfter
+		case s.Moves && !s.Adapts && s.MinSync > 0 && len(usable) == s.MinSync+1:
 			return "", within + s.PodStart // an update restarts an instance that writes need
 		case s.Moves && slices.ContainsFunc(s.Instances, func(i Instance) bool { return i.Disk == Hangs }):
 			return "", within + HungAfter // the target's disk may not count as hung yet
@@ -79,6 +84,10 @@ func (s State) obstacle(counts func(Instance) bool) (first Obstacle, within time
 			return "", plannedPause
 		}
 		return "", within
+	}
+	awaitsReplica := slices.ContainsFunc(s.Instances[1:], func(i Instance) bool { return !counts(i) && i.canRun() && i.reaches(old) })
+	if s.Adapts && s.Leads && old.Process == Runs && awaitsReplica {
+		return TooFew, 0 // G17: a running primary is not replaced while a replica can still get its writes
 	}
 	first = TooFew
 	slices.SortStableFunc(usable, func(a, b Instance) int { return int(b.kept() - a.kept()) })
@@ -98,6 +107,18 @@ func (s State) obstacle(counts func(Instance) bool) (first Obstacle, within time
 	return first, 0
 }
 
+// afterGoingAlone returns the state once mode Auto has noticed that no replica reaches a running primary. That takes less time than
+// to find out that the primary's disk has failed too (G18).
+func (s State) afterGoingAlone() State {
+	old := s.Instances[0]
+	hasReplica := slices.ContainsFunc(s.Instances[1:], func(i Instance) bool { return i.ready() && i.reaches(old) })
+	staysUnreplaced := count(s.Instances[1:], Instance.ready) <= s.MinSync
+	if s.Adapts && s.Leads && old.Process == Runs && old.Disk != Works && !hasReplica && staysUnreplaced {
+		s.MinSync = 0
+	}
+	return s
+}
+
 // afterCatchingUp returns the state once each replica that reaches a running primary has got that primary's writes. The primary
 // goes on writing for a moment, so all other instances lack something.
 func (s State) afterCatchingUp(counts func(Instance) bool) State {
@@ -113,15 +134,26 @@ func (s State) afterCatchingUp(counts func(Instance) bool) State {
 		inTime := !s.Evicted || i.ready() || (s.delay(i) < max(shutdownWait, s.HandOn) && !misled)
 		if n > 0 && counts(i) && i.reaches(*old) && inTime {
 			s.Instances[n] = Instance{Name: i.Name, CutFrom: i.CutFrom, Has: old.Has, Synced: old.Has}
+		} else if n > 0 && s.Adapts && s.Evicted && i.Process == Runs && i.reaches(*old) {
+			s.Instances[n].Has = old.Has // it may go on acknowledging from its memory, whatever its disk does
 		}
 	}
 	return s
 }
 
-// hasReplicas is the first condition: enough usable instances reach the one that is to lead.
+// hasReplicas is the first condition: enough usable instances reach the one that is to lead. Mode Auto needs none.
 func (s State) hasReplicas(leader Instance, usable []Instance) bool {
-	return count(usable, func(i Instance) bool { return i.Name != leader.Name && i.reaches(leader) }) >= s.MinSync
+	return s.Adapts || count(usable, func(i Instance) bool { return i.Name != leader.Name && i.reaches(leader) }) >= s.MinSync
 }
+
+// isReplacedForItsReplicas reports whether mode Auto prefers two copies under another primary to one under the present one (G18).
+func (s State) isReplacedForItsReplicas(usable []Instance) bool {
+	cutOff := count(usable, func(i Instance) bool { return !i.reaches(s.Instances[0]) })
+	return cutOff > s.MinSync && len(usable)-1-cutOff < s.MinSync
+}
+
+// keepsWrites reports whether the durability limits what a failover loses.
+func (s State) keepsWrites() bool { return s.MinSync > 0 || s.Adapts }
 
 // oldPrimaryIsFenced is the second condition. A voter that has exited cannot acknowledge, and one that runs on a working disk
 // can be fenced, however far behind it is.
@@ -139,21 +171,28 @@ func (s State) oldPrimaryIsFenced(usable []Instance) bool {
 func (s State) mayLoseTooMuch(successor Instance) bool {
 	old := s.Instances[0]
 	oldCanTell := old.Forgot == 0 && (old.Process == Runs || old.Process == Restarts || s.Evicted)
-	if s.MinSync == 0 || (oldCanTell && successor.kept() >= old.Has) {
+	if !s.keepsWrites() || (oldCanTell && successor.kept() >= old.Has) {
 		return false
 	}
-	return 1+count(s.Instances[1:], func(i Instance) bool {
+	gaps := []Instance{old}
+	for _, i := range s.Instances[1:] {
 		mayHaveHadMore := i.Forgot != 0 && successor.kept() < i.Forgot+noticeTime
-		return i.Process == Silent || i.Has > successor.kept() || mayHaveHadMore
-	}) > s.MinSync
+		if i.Process == Silent || i.Has > successor.kept() || mayHaveHadMore {
+			gaps = append(gaps, i)
+		}
+	}
+	// Mode Auto goes on if no gap can bring a write back, and one holder of each write has kept its volume (G18).
+	allAreBack := !slices.ContainsFunc(gaps, func(i Instance) bool { return !i.canRun() || i.Has > successor.kept() })
+	isBounded := s.HandOn > 0 || count(gaps, func(i Instance) bool { return i.Has == NoData }) <= s.MinSync
+	return len(gaps) > s.MinSync && (!s.Adapts || !allAreBack || !isBounded)
 }
 
 // owesAnother is the fourth condition.
 func (s State) owesAnother(successor Instance) bool {
-	old, inQuorum := s.Instances[0], s.MinSync > 0 && s.MaxLoss == 0
+	old, inQuorum := s.Instances[0], s.keepsWrites() && s.MaxLoss == 0
 	lacksWrites := successor.kept() < old.Has
-	plannedLoss := s.Evicted && !inQuorum && lacksWrites && s.HandOn == 0            // G9
-	unboundedLoss := s.Leads && old.Process == Runs && s.MinSync == 0 && lacksWrites // G17
+	plannedLoss := s.Evicted && !inQuorum && lacksWrites && s.HandOn == 0              // G9
+	unboundedLoss := s.Leads && old.Process == Runs && !s.keepsWrites() && lacksWrites // G17
 	lastCopy := successor.kept() == NoData && (s.HandOn == 0 || slices.ContainsFunc(s.Instances, func(i Instance) bool {
 		return i.Has != NoData || i.Process == Silent || i.Process == Exited // G10
 	}))
@@ -173,7 +212,10 @@ func (s State) waits(successor Instance) (total time.Duration) {
 	if s.Evicted && (successor.kept() < old.Has || isBlocked) {
 		total += max(2*shutdownWait, s.HandOn)
 	}
-	if s.MinSync > 0 && s.MaxLoss == 0 {
+	if s.Adapts {
+		total += aloneAfter
+	}
+	if s.keepsWrites() && s.MaxLoss == 0 {
 		return total // G14 does not apply in mode Quorum
 	}
 	var longest time.Duration
@@ -200,7 +242,7 @@ func (s State) staleAfter() time.Duration {
 // mayStart reports whether the operator may give an instance the new mount that it needs, if any. That ends its process, so
 // the writes in its memory must be elsewhere too, or be lost in the failover anyway.
 func (s State) mayStart(i Instance) bool {
-	inFailover := s.MinSync == 0 && (!s.Leads || s.Instances[0].Process != Runs)
+	inFailover := !s.keepsWrites() && (!s.Leads || s.Instances[0].Process != Runs)
 	return i.Disk != NeedsMount || i.Synced >= i.Has || slices.ContainsFunc(s.Instances, func(other Instance) bool {
 		succeeds := inFailover && other.canRun() && other.Disk == Works && other.Has != NoData
 		return other.Name != i.Name && (succeeds || (other.Process == Runs && other.Has >= i.Has))

@@ -13,6 +13,8 @@ type State struct {
 	// MinSync is how many replicas a write needs; 0 in plain Async. With a MaxLoss of 0, that is mode Quorum.
 	MinSync int
 	MaxLoss time.Duration
+	// Adapts says that the mode is Auto. MinSync is then how many replicas hold each write now, and 0 if the primary is alone.
+	Adapts bool
 
 	// Instances are the voters. The first one is the last primary.
 	Instances []Instance
