@@ -155,7 +155,7 @@ check: ## The inner loop: quick tests of the guarantees
 	@go test -short -timeout 2m -parallel 4 -run '$(MANAGED_TESTS)' ./test/managed
 	@echo "go test of the guards in docs/internals/dropping-data.md"
 	@go test -short -timeout 3m -run '^($(DATA_GUARD_TESTS))$$' $(DATA_GUARD_PACKAGES)
-	go test -timeout 30s -run 'Contract|Lock|Lead|Grant|ALease|Renewal|FormerSelf|APass' ./controllers
+	go test -timeout 30s -run 'Contract|Lock|Lead|Grant|ALease|Renewal|FormerSelf|APass|AcceptedLoss' ./controllers
 	@$(MAKE) simulate-short
 
 .PHONY: simulate-short

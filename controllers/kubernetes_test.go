@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -317,6 +318,7 @@ func (s *scene) reportRunning(ctx context.Context, pod *corev1.Pod, f *fakeInsta
 // create applies a manifest with the given spec.
 func (s *scene) create(name string, spec v1alpha1.LockstepClusterSpec) {
 	s.t.Helper()
+	spec.Durability.Mode = cmp.Or(spec.Durability.Mode, v1alpha1.DurabilityAsync) // the fake instances acknowledge nothing
 	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name}, Spec: spec}
 	if s.inMemory {
 		v1alpha1.SetDefaults(c)

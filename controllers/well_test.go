@@ -19,6 +19,7 @@ var testNow = time.Date(2026, 7, 1, 12, 0, 0, 0, time.UTC)
 // others follow it.
 func wellCluster() (*v1alpha1.LockstepCluster, decide.Observation) {
 	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "demo"}}
+	c.Spec.Durability.Mode = v1alpha1.DurabilityAsync
 	v1alpha1.SetDefaults(c)
 	c.Status = v1alpha1.LockstepClusterStatus{
 		Epoch: 1, Primary: "demo-1", PrimaryInstanceID: "id-demo-1", PrimaryBootID: "boot-demo-1",

@@ -45,6 +45,7 @@ type failingLog struct {
 func (l *failingLog) Progress() aof.Progress { return aof.Progress{Complete: true, Err: l.err} }
 func (*failingLog) Append([]byte)            {}
 func (*failingLog) Answered(int64)           {}
+func (*failingLog) Confirmed(string, int64)  {}
 func (*failingLog) SetBuffered(bool)         {}
 func (*failingLog) SetPolicy(aof.Policy)     {}
 

@@ -172,7 +172,7 @@ func columnsShowWhatPeopleLookFor(t *testing.T, config *rest.Config) {
 			wide = append(wide, column.Name)
 		}
 	}
-	if got, want := strings.Join(narrow, " "), "Name Instances Ready Primary Status Backup Memory Age"; got != want {
+	if got, want := strings.Join(narrow, " "), "Name Instances Ready Primary Status Backup Memory Copies Age"; got != want {
 		t.Errorf("kubectl get shows %s, want %s", got, want)
 	}
 	if got, want := strings.Join(wide, " "), "Epoch Lag Window Version Disk-Window"; got != want {

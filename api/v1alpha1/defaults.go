@@ -44,7 +44,7 @@ func SetDefaults(c *LockstepCluster) {
 	if s.Standby != nil {
 		setDefault(&s.Standby.Port, DefaultOriginPort)
 	}
-	setDefault(&s.Durability.Mode, DurabilityAsync)
+	setDefault(&s.Durability.Mode, DurabilityAuto)
 	setDefault(&s.Replication.Backlog.MinWindow, metav1.Duration{Duration: DefaultMinWindow})
 	setDefault(&s.Replication.MaxConcurrentFullResyncs, DefaultMaxConcurrentFullResyncs)
 	setDefaultTrue(&s.Failover.Automatic)

@@ -361,12 +361,12 @@ const (
 
 // DurabilitySpec says what an acknowledged write promises.
 type DurabilitySpec struct {
-	// mode of acknowledgement. Auto: a write is acknowledged when it is on a majority of the instances, or synced to the
+	// mode of acknowledgement. Auto, the default: a write is acknowledged when it is on a majority of the instances, or synced to the
 	// primary's volume while no replica is in reach, so that a failover loses none. With maxLoss, Auto means Async, and
 	// with only minSyncReplicas it means Quorum. Async: a write is acknowledged when the primary has it, and a failover
 	// reports how much may have been lost. Quorum: a write is acknowledged when minSyncReplicas replicas have it as
 	// well, so writes stop without them, and a failover that could lose one waits for your consent.
-	// +kubebuilder:default=Async
+	// +kubebuilder:default=Auto
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self in ['Auto', 'Async', 'Quorum']",message="durability.mode must be Auto, Async or Quorum"
 	// +optional

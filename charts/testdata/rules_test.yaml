@@ -163,6 +163,17 @@ tests:
     eval_time: 40m
     exp_samples: [{labels: '{alertname="LockstepBackupStale",namespace="n",cluster="c"}', value: 1}]
   - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+- name: LockstepPrimaryAlone
+  interval: 1m
+  input_series:
+  - series: lockstep_operator_cluster_condition{namespace="n",cluster="c",condition="QuorumSatisfied",status="False",reason="PrimaryAlone"}
+    values: 1x10 stale
+  promql_expr_test:
+  - {expr: 'ALERTS{alertstate="firing"}', eval_time: 4m, exp_samples: []}
+  - expr: count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})
+    eval_time: 6m
+    exp_samples: [{labels: '{alertname="LockstepPrimaryAlone",namespace="n",cluster="c"}', value: 1}]
+  - {expr: ALERTS, eval_time: 20m, exp_samples: []}
 - name: LockstepConditionFalse
   interval: 1m
   input_series:

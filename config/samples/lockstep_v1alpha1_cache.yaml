@@ -6,6 +6,8 @@ metadata:
   name: cache
 spec:
   instances: 3
+  durability:
+    mode: Async # no write waits for a replica; a failover can lose the last ones, also a DEL
   storage:
     ephemeral: true
   resources:

@@ -16,8 +16,7 @@ spec:
     size: 20Gi
     className: fast # one that kubectl get storageclass lists
   durability:
-    mode: Async # Quorum: a failover loses no acknowledged write, and each write waits for replicas
-    maxLoss: 5s # a failover loses at most this span of acknowledged writes; writes stop when replicas lag by more
+    mode: Auto # a failover loses no acknowledged write; Async saves the round trip to a replica, and can lose some
     fsync: EverySecond # Always: a power loss loses no write, and each write waits for the disk
   backup:
     destination: s3://backups/prod?region=eu-west-1

@@ -6,9 +6,7 @@ kind: LockstepCluster
 metadata:
   name: jobs
 spec:
-  instances: 3 # with two, every lost or replaced pod would stop writes
-  durability:
-    mode: Quorum
+  instances: 3
   resources:
     requests: {cpu: 250m}
   autoscaling: {maxMemoryLimit: 4Gi} # memory and volumes grow with the jobs that wait

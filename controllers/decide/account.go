@@ -95,7 +95,8 @@ func (el election) drawUp(b Ballot, members []Member) account {
 	}
 	a.old = a.of(old.Name)
 	a.saved, a.savedBy = el.savedUntil(a.old)
-	if st := el.primary.View.Status; el.primary.heard() {
+	if el.primary.heard() {
+		st := el.primary.View.Status
 		a.oldHasRestarted = st.InstanceID == old.InstanceID && st.BootID != old.BootID
 	}
 	return a

@@ -85,14 +85,17 @@ func (uk upkeep) replicasInReach(present int) int {
 // canAcknowledge reports whether writes may wait for a replica: it acknowledges, or it is about to connect and needs no full resync.
 func (uk upkeep) canAcknowledge(m Member) bool {
 	primary, st := uk.primary.View.Status, m.View.Status
-	hasExited := m.View.Exit.Proof != EndedUnknown
-	if leaving(m) || hasExited || uk.facts.mustStop(m) {
+	if leaving(m) || uk.facts.mustStop(m) {
 		return false
 	}
 	feed := uk.feedOf(m)
 	switch {
 	case feed != nil && feed.LastAckAgeMillis != nil:
+		// The primary's word counts even if the replica has exited. A primary that has failed at the same moment must not be
+		// declared alone, or its successor would have to wait for it.
 		return feed.State == instance.FeedOnline && !IsSilent(*feed, primary, uk.silence) && !uk.isLeftBehind(*feed)
+	case m.View.Exit.Proof != EndedUnknown:
+		return false
 	case st == nil:
 		return m.verdictPending()
 	case uk.facts.usability(m) != usableNow || needsFullCopy(st, primary):

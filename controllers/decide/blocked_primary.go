@@ -106,12 +106,16 @@ func (fs facts) disksPreventQuorum() bool {
 	return shutOut > 0 && others < st.Sync.Replicas
 }
 
-// soundReplicas are the voters other than the primary that could lead or follow now.
+// soundReplicas are the voters other than the primary that could lead or follow now. A replica whose disk returns errors can still
+// acknowledge, but is no help to a primary whose own disk fails.
 func (fs facts) soundReplicas() (sound []Member) {
 	for _, m := range fs.obs.Members {
 		if m.Voter && m.Name != fs.status.Primary && fs.usability(m) == usableNow {
 			sound = append(sound, m)
 		}
+	}
+	if fs.primary.heard() && fs.diskFails() {
+		return slices.DeleteFunc(sound, func(m Member) bool { return m.View.Status.DiskVerdict() == instance.DiskFailed })
 	}
 	return sound
 }

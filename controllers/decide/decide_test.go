@@ -17,6 +17,7 @@ const testLease = int64(v1alpha1.DefaultLeaseDuration / time.Millisecond)
 // others follow it.
 func wellCluster() (*v1alpha1.LockstepCluster, Observation) {
 	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "demo"}}
+	c.Spec.Durability.Mode = v1alpha1.DurabilityAsync
 	v1alpha1.SetDefaults(c)
 	c.Status = v1alpha1.LockstepClusterStatus{
 		Epoch: 1, Primary: "demo-1", PrimaryInstanceID: "id-demo-1", PrimaryBootID: "boot-demo-1",

@@ -222,10 +222,12 @@ func (fs facts) standsBy() bool { return standsBy(fs.status) }
 func (fs facts) followsOrigin() bool { return fs.movesIn() || fs.standsBy() }
 
 // lifecycleFacts returns the input for package lifecycle. A waking cluster waits for its last primary, unless a person has named
-// another instance or a restore is under way.
+// another instance or a restore is under way. Nor does it wait for a pod that finds no node, if replicas hold each write.
 func (fs facts) lifecycleFacts() lifecycle.Facts {
 	last, known := fs.obs.Member(fs.oldPrimary().Name)
-	isAway := known && (!fs.isUp(last) || leaving(last))
+	othersAreUp := !slices.ContainsFunc(fs.obs.Members, func(m Member) bool { return m.Voter && m.Name != last.Name && !fs.isUp(m) })
+	isDispensable := last.Pod.Unschedulable != "" && othersAreUp && fs.keepsQuorum() && !fs.isAlone() && fs.automatic()
+	isAway := known && (!fs.isUp(last) || leaving(last)) && !isDispensable
 	return lifecycle.Facts{
 		HasPods:     slices.ContainsFunc(fs.obs.Members, hasPod),
 		PrimaryAway: isAway && fs.switchoverTarget() == "" && !restoring(fs.status),

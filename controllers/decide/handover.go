@@ -186,8 +186,8 @@ const (
 // last writes would be on no instance that can lead. So the target must have synced them, unless another replica has them too.
 // But an outage of the storage fails all disks together, so that replica counts only once it has had the time to report an error.
 func (el election) targetWithDisk() string {
-	m, ok := el.obs.Member(el.bestTarget())
-	if !ok || m.View.Status.DiskError != "" {
+	m, ok := el.obs.Member(el.bestTargetOf(func(m Member) bool { return m.View.Status.DiskError == "" }))
+	if !ok {
 		return ""
 	}
 	v, log := el.primary.View, m.View.Status.Log

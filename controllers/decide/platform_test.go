@@ -121,6 +121,20 @@ func TestWhoIsStoppedOrRebuiltNext(t *testing.T) {
 	}
 }
 
+func TestAWakingClusterGoesOnIfReplicasHoldEachWriteAndThePrimaryFindsNoNode(t *testing.T) {
+	s := settingWith(func(s setting) {
+		s.Status.Hibernated = true
+		s.Members[0].Pod, s.Members[0].View = Pod{State: PodPending, Unschedulable: "0/3 nodes are available"}, View{}
+	})
+	if step := s.decide().Step; step.Why != WhyHibernated {
+		t.Errorf("in mode Async: %+v", step)
+	}
+	inQuorum(s)
+	if step := s.decide().Step; step.Why == WhyHibernated {
+		t.Errorf("in mode Quorum: %+v", step)
+	}
+}
+
 func TestAWakingClusterWaitsForItsLastPrimary(t *testing.T) {
 	s := settingWith(func(s setting) { s.Status.Hibernated = true; lost(&s.Observation) })
 	if step := Decide(s.LockstepCluster, s.Observation, testNow).Step; step.Why != WhyHibernated {

@@ -253,7 +253,8 @@ func TestARestoreThatWasCalledOffTooLateIsNoFailover(t *testing.T) {
 	s.take(t, StepRestore)
 	m := s.startWith(0, "H", 800)
 	m.Pod.Seed = s.healingSeed(control.Result{Outcome: control.Restored})
-	m.View.LastBoot, m.View.Watermark = heardMember(1, 900).View.Status, Watermark{History: instance.History{ReplicationID: "H"}, Offset: 700}
+	m.View.LastBoot, m.View.Watermark = heardMember(1, 900).View.Status, Watermark{History: instance.History{ReplicationID: "H"},
+		Offset: 700}
 	s.Annotations = map[string]string{v1alpha1.AnnotationStartEmpty: "1"}
 	if s.take(t, StepCommit); Ancestors(&s.Status) != "H/800/reloaded" || s.Status.Recovery.Phase != v1alpha1.RecoveryRestored {
 		t.Errorf("the ancestors are %q, and the report is %+v", Ancestors(&s.Status), s.Status.Recovery)

@@ -29,7 +29,8 @@ func (uk upkeep) writesNeedARepair() bool {
 	}
 	sound := slices.DeleteFunc(uk.facts.soundReplicas(), uk.facts.isCutOff)
 	mustMove := uk.facts.diskFails() || leaving(uk.primary)
-	return len(sound) < max(uk.facts.replicasForWrites(), oneIf(uk.facts.isAlone())) || (mustMove && !slices.ContainsFunc(sound, uk.facts.canTakeOver))
+	lacksReplicas := len(sound) < max(uk.facts.replicasForWrites(), oneIf(uk.facts.isAlone()))
+	return lacksReplicas || (mustMove && !slices.ContainsFunc(sound, uk.facts.canTakeOver))
 }
 
 // nextBackedOff returns a pod to replace because writes would wait for the kubelet's back-off; nil when there is none.
@@ -61,7 +62,8 @@ func (uk upkeep) sharedMemoryIsSpare(exited Member) bool {
 	// In mode Quorum, the primary's replies wait for the AOF's file. What it has received as a replica has not waited. A replica can
 	// rely on that file only once the primary is back with it.
 	fileHasAll := !uk.lineage.takeoverMayBeInMemory(exited.View.Status)
-	if m, _ := uk.obs.Member(old); exited.Name != old {
+	if exited.Name != old {
+		m, _ := uk.obs.Member(old)
 		fileHasAll = m.heard() && primary.isBackWithAllWrites(m.View, uk.lineage, true)
 	}
 	if uk.facts.primaryActs() || (uk.facts.keepsQuorum() && fileHasAll) {

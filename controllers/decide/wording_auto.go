@@ -23,7 +23,8 @@ func (wd wording) autoSatisfied() metav1.Condition {
 	have, want := int(wd.status.SyncReplicas), int(wd.cluster.Spec.Instances)/2
 	switch target := wd.status.SyncTarget; {
 	case want == 0:
-		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked, "the cluster has one instance, so a write is acknowledged when that has it")
+		return condition(kind, true, v1alpha1.ReasonQuorumNotAsked,
+			"the cluster has one instance, so a write is acknowledged when that has it")
 	case !wd.facts.primaryActs():
 		return condition(kind, false, v1alpha1.ReasonNoPrimary, "there is no primary; the condition PrimaryAvailable says why")
 	case have == 0 && (target == nil || target.Replicas > 0):

@@ -44,8 +44,8 @@ func (wd wording) wayByResync() string {
 	for _, m := range wd.obs.Members {
 		isBroken := m.Wanted && m.Name != wd.status.Primary && m.Pod.CrashLoops && wd.facts.failing(m)
 		if isBroken && m.Volume.Replaceable && wd.primary.View.Status.DiskError == "" {
-			return fmt.Sprintf(". If the log of %s shows damaged files, copy its data from the primary again: kubectl lockstep resync %s %[1]s -n %[3]s",
-				m.Name, wd.cluster.Name, wd.cluster.Namespace)
+			return fmt.Sprintf(". If the log of %s shows damaged files, copy its data from the primary again: "+
+				"kubectl lockstep resync %s %[1]s -n %[3]s", m.Name, wd.cluster.Name, wd.cluster.Namespace)
 		}
 	}
 	return ""

@@ -61,7 +61,7 @@ replicas_have() {
 # start_writer begins to write in the background, and returns when it is in its
 # stride.
 start_writer() {
-	TICKS=tick:$(date +%s)
+	TICKS=tick:$EPOCHREALTIME
 	say "a client begins to write through $NAME-rw, about thirty times a second"
 	client bash -c "$(cat hack/lib/writer.sh)" writer "$CLI" "$SERVICE" "$TICKS" >"$work/writes" 2>"$work/writer-errors" &
 	WRITER=$!
@@ -88,6 +88,7 @@ stop_writer() {
 }
 
 end_writer() {
+	resume_processes
 	stop_writer
 	rm -rf "$work"
 }

@@ -12,7 +12,12 @@ import (
 )
 
 // syncRule says how many replicas have to hold each write, if a cluster has so many, of which some are in reach.
-type syncRule func(replicas, inReach int) int
+// At 0 a primary that is alone waits for its own sync.
+type syncRule func(replicas, inReach int) (holders int, alone bool)
+
+func inAuto(replicas, inReach int) (int, bool) { return min((replicas+1)/2, inReach), inReach == 0 }
+func inQuorum(replicas, _ int) (int, bool)     { return (replicas + 1) / 2, false }
+func inAsync(_, _ int) (int, bool)             { return 0, false }
 
 // lockstepCluster is a deployment whose operator is the test.
 type lockstepCluster struct {
@@ -56,8 +61,9 @@ func (c *lockstepCluster) start(i int) {
 
 // terms applies the rule, and returns the terms for the present primary.
 func (c *lockstepCluster) terms(inReach int) *instance.SyncTerms {
-	c.syncReplicas = c.rule(len(c.members)-1, inReach)
-	terms := &instance.SyncTerms{Replicas: c.syncReplicas}
+	terms := &instance.SyncTerms{}
+	terms.Replicas, terms.Alone = c.rule(len(c.members)-1, inReach)
+	c.syncReplicas = terms.Replicas
 	for _, i := range c.replicas() {
 		if terms.Replicas > 0 {
 			terms.Instances = append(terms.Instances, c.ids[i])
@@ -67,7 +73,7 @@ func (c *lockstepCluster) terms(inReach int) *instance.SyncTerms {
 }
 
 func (c *lockstepCluster) replicasInReach(n int) {
-	if c.rule(len(c.members)-1, n) != c.syncReplicas {
+	if holders, _ := c.rule(len(c.members)-1, n); holders != c.syncReplicas {
 		c.members[c.primary].Terms(instance.TermsRequest{
 			Epoch: c.epoch, Members: len(c.members), LeaseMillis: judgeLease.Milliseconds(), Sync: c.terms(n),
 		})

@@ -41,11 +41,14 @@ type mode struct {
 	isOurs bool
 	// keepsWrites says that no failover loses an acknowledged write.
 	keepsWrites bool
+	// needsReplicas says that writes stop without a replica.
+	needsReplicas bool
 }
 
 var modes = []mode{
-	{name: "Quorum", start: lockstepWith(func(replicas, _ int) int { return (replicas + 1) / 2 }), isOurs: true, keepsWrites: true},
-	{name: "Async", start: lockstepWith(func(_, _ int) int { return 0 }), isOurs: true},
+	{name: "Auto", start: lockstepWith(inAuto), isOurs: true, keepsWrites: true},
+	{name: "Quorum", start: lockstepWith(inQuorum), isOurs: true, keepsWrites: true, needsReplicas: true},
+	{name: "Async", start: lockstepWith(inAsync), isOurs: true},
 	{name: "Valkey", start: startValkey},
 }
 
@@ -108,7 +111,7 @@ func (m mode) allows(f fault, app string, h harm) bool {
 	}
 	celeryReconnects := f.movesPrimary && app == "Celery" // before Kombu 5.4, a worker sometimes hangs after any reconnect
 	mayDouble := h.doubled <= h.timedOut || celeryReconnects || (f.stallsOften && app == retriesName)
-	mayEnd := h.ended+h.hung+h.parked == 0 || (f.stopsWriters && m.keepsWrites) || (celeryReconnects && h.hung > 0)
+	mayEnd := h.ended+h.hung+h.parked == 0 || (f.stopsWriters && m.needsReplicas) || (celeryReconnects && h.hung > 0)
 	return h.lost+h.misled+h.wrong == 0 && mayDouble && mayEnd
 }
 

@@ -2,6 +2,7 @@ package control
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -141,9 +142,15 @@ func newCluster(t *testing.T, spec v1alpha1.LockstepClusterSpec, before ...func(
 	return c.start()
 }
 
+// orAsync makes Async the mode of a spec without one. Most tests are about replicas that lag, or about data that only the primary has.
+func orAsync(spec v1alpha1.LockstepClusterSpec) v1alpha1.LockstepClusterSpec {
+	spec.Durability.Mode = cmp.Or(spec.Durability.Mode, v1alpha1.DurabilityAsync)
+	return spec
+}
+
 func (c *cluster) create(spec v1alpha1.LockstepClusterSpec) *v1alpha1.LockstepCluster {
 	c.t.Helper()
-	object := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"}, Spec: spec}
+	object := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"}, Spec: orAsync(spec)}
 	if err := stage.client.Create(c.t.Context(), object); err != nil {
 		c.t.Fatalf("create cluster: %v", err)
 	}
@@ -353,7 +360,7 @@ func (c *cluster) mustHold(name, key, value string) {
 
 func TestKilledPrimary(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	c := newNamespace(t).createDefault(3)
 	j := c.newJudge()
 	defer j.verdict()
 	old := c.ready().Status.Primary
@@ -372,7 +379,7 @@ func TestKilledPrimary(t *testing.T) {
 
 func TestFrozenPrimary(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	c := newNamespace(t).createDefault(3)
 	j := c.newJudge()
 	defer j.verdict()
 	old := c.ready().Status.Primary
@@ -397,7 +404,7 @@ func TestFrozenPrimary(t *testing.T) {
 
 func TestSwitchover(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, v1alpha1.LockstepClusterSpec{})
+	c := newNamespace(t).createDefault(3)
 	defer c.newJudge().verdict()
 	o := c.ready()
 	c.write("before", "1")

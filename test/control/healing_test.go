@@ -175,7 +175,7 @@ func TestOneManifestInstallsAndRecovers(t *testing.T) {
 		c.write("round", fmt.Sprint(round))
 		c.archiveAll()
 		c.deleteWithItsObjects(claimsStay)
-		c.succeeds(stage.client.Create(t.Context(), &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "demo"}, Spec: *spec.DeepCopy()}))
+		c.create(*spec.DeepCopy())
 		if r := c.ready().Status.Recovery; (r == nil) != claimsStay {
 			t.Errorf("round %d: the recovery is %+v", round, r)
 		}

@@ -27,7 +27,8 @@ type judge struct {
 func (c *cluster) newJudge() *judge {
 	c.t.Helper()
 	o := c.ready()
-	kind := robustness.Kind{Quorum: o.Spec.Durability.Mode == v1alpha1.DurabilityQuorum, Lease: o.Spec.Failover.LeaseDuration.Duration}
+	kind := robustness.Kind{Quorum: o.Spec.Durability.Mode == v1alpha1.DurabilityQuorum || o.Status.SyncTarget != nil,
+		Lease: o.Spec.Failover.LeaseDuration.Duration}
 	if bound := o.Spec.Durability.MaxLoss; bound != nil {
 		kind.MaxLoss = bound.Duration
 	}

@@ -43,7 +43,7 @@ func newSet(t *testing.T, spec v1alpha1.LockstepShardSetSpec) *shardSet {
 
 func (c *cluster) addSet(name string, spec v1alpha1.LockstepShardSetSpec) *shardSet {
 	c.t.Helper()
-	spec.RedirectPeriod = &metav1.Duration{Duration: time.Second}
+	spec.RedirectPeriod, spec.Template = &metav1.Duration{Duration: time.Second}, orAsync(spec.Template)
 	c.succeeds(stage.client.Create(c.t.Context(), &v1alpha1.LockstepShardSet{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}, Spec: spec}))
 	return &shardSet{c.t, name, c}
 }

@@ -164,7 +164,7 @@ func (w *world) patch(object client.Object, patch string) {
 
 // spec syncs each write, so that only the loss of a volume can lose one.
 func (w *world) spec() v1alpha1.LockstepClusterSpec {
-	spec := shardsOf(1, w.instances).Template
+	spec := orAsync(shardsOf(1, w.instances).Template)
 	if w.quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum
 	}

@@ -97,7 +97,7 @@ func newEpisode(t *testing.T, name string, planned robustness.Episode, r *round)
 		return !isPending, target
 	})
 	lc := e.waitStatus("Healthy", func(st *v1alpha1.LockstepClusterStatus) bool {
-		return st.Phase == v1alpha1.PhaseHealthy && (st.PromisedReplicas() > 0) == e.Kind.NeedsReplicas()
+		return st.Phase == v1alpha1.PhaseHealthy && (st.PromisedReplicas() > 0) == (e.Kind.NeedsReplicas() || e.Kind.Auto)
 	})
 	e.primary, e.replicas = lc.Status.Primary, e.cluster.replicas(lc)
 	e.dice.Shuffle(len(e.replicas), func(i, j int) { e.replicas[i], e.replicas[j] = e.replicas[j], e.replicas[i] })
@@ -133,7 +133,11 @@ func (e *episode) specify(spec *v1alpha1.LockstepClusterSpec) {
 }
 
 func specifyKind(spec *v1alpha1.LockstepClusterSpec, kind robustness.Kind) {
+	spec.Durability.Mode = v1alpha1.DurabilityAsync
 	spec.Instances, spec.Failover.LeaseDuration.Duration = int32(kind.Instances), kind.Lease
+	if kind.Auto {
+		spec.Durability.Mode = v1alpha1.DurabilityAuto
+	}
 	if kind.Quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum
 	}
@@ -147,7 +151,7 @@ func (e *episode) play(results robustness.Results) *robustness.Record {
 	var stopClients func()
 	e.recorder, stopClients = e.record(e.Episode, e.secret)
 	var appends *listappend.Workload
-	if e.Kind.Quorum {
+	if e.Kind.KeepsWrites() {
 		appends = listappend.Start(e.t, listappend.Options{
 			File: results.Path(e.Episode, ".jsonl"), Address: e.writersAddress(), Password: e.secret,
 			Timeout: 2 * time.Second, Pace: 200 * time.Millisecond,

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// envFaultsFor is how long TestSerializabilityOfQuorum injects faults, such as 30m.
+	// envFaultsFor is how long TestSerializabilityUnderFaults injects faults, such as 30m.
 	envFaultsFor = "FAULTS_FOR"
 	// envFaultSeed chooses the faults and their victims.
 	envFaultSeed = "FAULT_SEED"
@@ -116,13 +116,13 @@ func TestSerializabilityOfAsyncFailsUnderAPartition(t *testing.T) {
 	}
 }
 
-// TestSerializabilityOfQuorum: a cluster and a set of shards go through one fault after the other, and the set is scaled
-// between two and three shards. Both histories must be strictly serializable.
-func TestSerializabilityOfQuorum(t *testing.T) {
+// TestSerializabilityUnderFaults: a cluster in mode Auto and a set of shards in mode Quorum go through one fault after the
+// other, and the set is scaled between two and three shards. Both histories must be strictly serializable.
+func TestSerializabilityUnderFaults(t *testing.T) {
 	length, seed := faultsFor(t), number(t, envFaultSeed, 1)
 	t.Logf("%s=%d", envFaultSeed, seed)
 	r := &faultRun{t: t, rng: rand.New(rand.NewPCG(uint64(seed), 0)), counts: map[string]int{}}
-	r.single = newCluster(t, "quorum", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum })
+	r.single = newCluster(t, "auto", withDefaultMode)
 	r.set = newShardSet(t, "quorum-shards")
 	r.set.fill()
 	r.workloads = []*listappend.Workload{r.single.startAppends(1), r.set.seed.startAppends(16)}
@@ -159,7 +159,7 @@ func TestSerializabilityOfQuorum(t *testing.T) {
 	r.set.mustHaveRestingKeys()
 }
 
-// faultRun is the state of TestSerializabilityOfQuorum.
+// faultRun is the state of TestSerializabilityUnderFaults.
 type faultRun struct {
 	t         *testing.T
 	rng       *rand.Rand

@@ -64,11 +64,11 @@ func TestUpgrade(t *testing.T) {
 	}
 }
 
-// TestUpgradeOfOneCluster upgrades from the last release under writes, and rolls back. Servers of both releases restart
-// on the way. No write may be lost, and no server may admit a client without a password.
+// TestUpgradeOfOneCluster upgrades from the last release under writes, tries mode Auto, and rolls back. Servers of both
+// releases restart on the way. No write may be lost, and no server may admit a client without a password.
 func TestUpgradeOfOneCluster(t *testing.T) {
 	image := upgradeImage(t, "test-upgrade-short")
-	c := newCluster(t, "upgraded", nil)
+	c := newCluster(t, "upgraded", withDefaultMode)
 	released := c.pod(c.get().Status.Primary).Spec.Containers[0].Image
 	if released == image {
 		t.Fatalf("the cluster runs %s before the upgrade", image)
@@ -80,6 +80,17 @@ func TestUpgradeOfOneCluster(t *testing.T) {
 
 	c.changeReleaseWithRestarts(image, func() { upgradeOperator(t, image) })
 	c.mustHaveResyncedPartially(resyncs)
+	if mode := c.get().Spec.Durability.Mode; mode != v1alpha1.DurabilityAsync {
+		t.Errorf("the upgrade has changed the mode to %q", mode)
+	}
+	c.mergeIntoSpec(`{"durability": {"mode": "Auto"}}`)
+	c.waitQuorum()
+	c.waitWrites(writer, writer.Acknowledged()+steady)
+	c.mergeIntoSpec(`{"durability": {"mode": "Async"}}`)
+	eventually(t, settle, "the end of mode Auto", func() (bool, string) {
+		st := c.get().Status
+		return st.SyncTarget == nil && st.SyncReplicas == 0, fmt.Sprintf("%+v", st.SyncTarget)
+	})
 	c.waitWrites(writer, writer.Acknowledged()+steady)
 	c.changeReleaseWithRestarts(released, func() { helmOnOperator(t, "rollback", "lockstep") })
 	c.mustHaveResyncedPartially(resyncs)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/server/servertest/scratch"
 )
 
 func (m *member) lastRunFile() string { return filepath.Join(m.Dir, "lockstep-last-run") }
@@ -155,5 +156,43 @@ func TestAStartWithFewerSyncsWeakensTheNote(t *testing.T) {
 	m.until("the log is loaded", func(st *instance.Status) bool { return st.Loading == nil && st.Log != nil })
 	if how, err := os.ReadFile(m.lastRunFile()); err != nil || strings.Contains(string(how), "synced") {
 		t.Errorf("the note is %q, %v", how, err)
+	}
+}
+
+// A replica that lacks nothing after a kill has to say so, or an election without the primary waits for a person.
+func TestAKilledReplicaProvesThatItHasAllThatItAcknowledged(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, longLease)
+	memory, remove, err := scratch.Memory()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(remove)
+	dir, primary := t.TempDir(), c.start("demo-1")
+	start := func() *member {
+		return c.startProcess("demo-2", "--dir", dir, "--appendonly", "yes", "--lockstep-shared-memory", memory)
+	}
+	replica := start()
+	primary.promoteSync(1, 2, 1, replica)
+	replica.follow(1, primary)
+	replica.connected()
+	primary.Client(t).Must("OK", "SET", "key", "value")
+	replica.noted("lost", false)
+	restarted := func() *instance.Status {
+		replica.Kill()
+		replica = start()
+		return replica.until("the log is loaded", func(st *instance.Status) bool { return st.Offset != nil && *st.Offset > 0 })
+	}
+	for range 2 {
+		if st := restarted(); !st.CaughtUp {
+			t.Fatalf("in its pod, the replica is in doubt: %s", spell(st))
+		}
+	}
+	receipts, _ := filepath.Glob(filepath.Join(memory, "*receipt"))
+	if len(receipts) != 1 || os.Remove(receipts[0]) != nil {
+		t.Fatalf("the receipts are %q", receipts)
+	}
+	if st := restarted(); st.CaughtUp {
+		t.Errorf("without its receipt, the replica is sure: %s", spell(st))
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -12,10 +13,10 @@ import (
 )
 
 var (
-	everyNth     = flag.Int("situations-every", 40, "play every so-manieth situation of lasting faults; 1 plays all")
-	oneSituation = flag.String("situation", "", "play this situation alone, and print its transcripts, as in \"quorum killed well lags\"")
-	onlyPrefix   = flag.String("situations-of", "", "play only situations that begin with this, as in \"auto killed\"")
-	updateTable  = flag.Bool("update-table", false, "play all situations, and write "+availabilityTable)
+	everyNth       = flag.Int("situations-every", 40, "play every so-manieth situation of lasting faults; 1 plays all")
+	oneSituation   = flag.String("situation", "", "play this situation alone, and print its transcripts, as in \"quorum killed well lags\"")
+	situationsLike = flag.String("situations-like", "", "play all situations that match this expression, as in \"^auto .*pending\"")
+	updateTable    = flag.Bool("update-table", false, "play all situations, or those of -situations-like, into "+availabilityTable)
 )
 
 const availabilityTable = "testdata/availability.table"
@@ -105,13 +106,38 @@ func inSituation(name string) func(seed uint64) *world {
 	}
 }
 
-func TestWritesReturnWheneverTheyCan(t *testing.T) {
-	var chosen []situation
+func chosenSituations() (chosen []situation) {
+	like, every := regexp.MustCompile(*situationsLike), *everyNth
+	if *updateTable || *situationsLike != "" {
+		every = 1
+	}
 	for n, s := range situations() {
-		if *updateTable || (*oneSituation == "" && n%*everyNth == 0 && strings.HasPrefix(s.String(), *onlyPrefix)) || s.String() == *oneSituation {
+		isSampled := *oneSituation == "" && n%every == 0 && like.MatchString(s.String())
+		if isSampled || s.String() == *oneSituation {
 			chosen = append(chosen, s)
 		}
 	}
+	return chosen
+}
+
+// writeTable writes the lines of the situations that were played, and keeps those of all others.
+func writeTable(t *testing.T, played []string) {
+	lineOf := map[string]string{}
+	for _, line := range slices.Concat(readTable(t), played) {
+		name, _, _ := strings.Cut(line, " |")
+		lineOf[strings.Join(strings.Fields(name), " ")] = line
+	}
+	table := tableHeading + "\n"
+	for _, s := range situations() {
+		table += lineOf[s.String()] + "\n"
+	}
+	if err := os.WriteFile(availabilityTable, []byte(table), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestWritesReturnWheneverTheyCan(t *testing.T) {
+	chosen := chosenSituations()
 	if len(chosen) == 0 {
 		t.Fatalf("%s has no situation %q", availabilityTable, *oneSituation)
 	}
@@ -131,9 +157,7 @@ func TestWritesReturnWheneverTheyCan(t *testing.T) {
 	players.Wait()
 
 	if *updateTable {
-		if err := os.WriteFile(availabilityTable, []byte(tableHeading+"\n"+strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		writeTable(t, lines)
 		return
 	}
 	table := readTable(t)

@@ -71,6 +71,8 @@ const (
 	replicasFirst order = "replicas-first"
 	together      order = "together"
 	primaryFirst  order = "primary-first"
+	// newLeader is replicasFirst with a restart of the operator in between, which then knows only what the status says.
+	newLeader order = "new-leader"
 )
 
 func (s situation) String() string {
@@ -160,6 +162,9 @@ func (w *world) strike(s situation, o order) {
 		primaryAt += betweenFaults
 	case primaryFirst:
 		primaryAt, replicasAt = 0, betweenFaults+lead
+	case newLeader:
+		primaryAt += 3 * betweenFaults
+		w.after(lead+betweenFaults, func() { w.killOperator(w.operators[0], time.Second) })
 	case together:
 	}
 	begin := func(at time.Duration, state state, victim *server) {

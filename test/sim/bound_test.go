@@ -69,11 +69,13 @@ func (s *server) updatePromise(settled bool) {
 }
 
 // holderCount is how many replicas make a write safe. A larger number applies to new writes at once. It applies to earlier
-// writes when a status has called the terms settled, because only then does the operator store it for elections.
+// writes when a status has called the terms settled, because only then does the operator store it for elections. That status is due
+// as soon as a write from after the change is as old as the bound, and a later one is acknowledged: see checkGrace.
 type holderCount struct {
 	epoch          uint64
 	earlier, asked int
 	raisedAt       time.Duration
+	isDue          bool // the next status has to call the terms settled
 }
 
 func (s *server) updateHolderCount(settled bool) {
@@ -82,7 +84,7 @@ func (s *server) updateHolderCount(settled bool) {
 	if settled || !isRaised {
 		*count = holderCount{epoch: epoch, earlier: asked, asked: asked}
 	} else if asked != count.asked {
-		count.asked, count.raisedAt = asked, s.world.now
+		count.asked, count.raisedAt, count.isDue = asked, s.world.now, false
 	}
 }
 
@@ -126,6 +128,8 @@ func (s *server) checkGrace(write int) {
 	}
 	if young := youngFrom(grace); young > 0 && !safe(min(write, s.writes[young-1])) {
 		w.fail("G13: %s acknowledged write %d while write %d was unsafe after %v", s.name, write, s.writes[young-1], grace)
+	} else if count := &s.holderCount; young > 0 && count.asked > count.earlier {
+		count.isDue = count.isDue || w.times.made[min(write, s.writes[young-1])] > count.raisedAt
 	}
 }
 

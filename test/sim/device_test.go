@@ -182,7 +182,7 @@ func (w *world) mustLeadWithin(d, withoutProof time.Duration, hung *server) {
 // That server then counts as silent (G3), and its lease ends only when all replicas have stored the next epoch.
 func (w *world) missedEndOf(s *server) bool {
 	leader := w.leader()
-	return !s.alive && !s.saidGoodBye && leader != nil && !leader.contacts[s.name].View.Severed
+	return !s.alive && !s.saidGoodBye && leader != nil && !slices.Contains(s.closeReached, leader)
 }
 
 func (w *world) recoverFromDisks() {

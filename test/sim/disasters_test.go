@@ -238,6 +238,14 @@ func (w *world) note(outcome string) {
 // hasCopy reports whether an instance holds any of the cluster's present data.
 func (w *world) hasCopy(s *server) bool { return commonPrefix(s.held(), w.clients.line) > 0 }
 
+// hadData reports whether anything was written but the first record of a shard's slots.
+func (w *world) hadData() bool {
+	if w.api.cluster.ShardSet() != "" {
+		return len(w.clients.line) > 1
+	}
+	return len(w.clients.line) > 0
+}
+
 // checkChoice fails if a cluster goes on empty beside a copy of its data.
 func (w *world) checkChoice(s *server, choice *decide.Choice) {
 	c := w.api.cluster
@@ -256,7 +264,7 @@ func (w *world) checkChoice(s *server, choice *decide.Choice) {
 		w.fail("G10: %s is to lead without data, and another instance has a copy", s.name)
 	case w.archive != nil && len(w.archive.latest) > 0 && c.Annotations[v1alpha1.AnnotationStartEmpty] != fmt.Sprint(c.Status.Failover.FromEpoch):
 		w.fail("G10: %s is to lead without data, and the archive has %d writes", s.name, len(w.archive.latest))
-	case w.archive == nil && !c.Spec.Storage.Ephemeral && !c.AwaitsFirstSlots() && len(w.clients.line) > 0 &&
+	case w.archive == nil && !c.Spec.Storage.Ephemeral && w.hadData() &&
 		w.clients.accepted != c.Status.Failover.FromEpoch:
 		w.fail("G10: %s is to lead without data, and nobody was asked", s.name)
 	default:

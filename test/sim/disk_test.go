@@ -20,6 +20,7 @@ type disk struct {
 	orderly  bool          // the last process ended in order, and had caught up
 	loadTime time.Duration // how long a new process takes to read it
 
+	err          error // of each write
 	stalledUntil time.Duration
 	keptCopy
 	device
@@ -29,6 +30,9 @@ type disk struct {
 func (d *disk) Save(s role.State) error {
 	if d.shutDown {
 		return syscall.EROFS
+	}
+	if d.err != nil {
+		return d.err
 	}
 	d.state = s
 	return nil
@@ -56,7 +60,8 @@ func (s *server) restore() {
 		s.node.ResumeFrom(end.History, end.Offset, 0, end.OwnFrom)
 		if d.aof.Claim != servertest.ClaimsNothing {
 			d.aof.Claim = min(d.aof.Claim, s.core.ConfiguredClaim())
-			if s.core.FoundIntact(); d.orderly {
+			s.core.FoundIntact()
+			if d.orderly || d.aof.CoversReceipt() {
 				s.node.LostNothing()
 			}
 		} else if d.aof.LostOnlyMemory {
@@ -72,6 +77,7 @@ func (s *server) restore() {
 	}
 	if s.disk.orderly = false; s.config.AppendOnly {
 		s.aof = servertest.OpenModelLog(host{s.thread()}, s.core, &s.disk.aof, s.spell())
+		s.aof.WriteErr = s.disk.err
 	}
 }
 

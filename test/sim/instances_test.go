@@ -153,6 +153,7 @@ func (o *operator) severed(s *server, boot int, how instance.Failure) {
 		return
 	}
 	k := c.stream
+	s.closeReached = append(s.closeReached, o)
 	o.whenScheduled(readingStreams, func() {
 		o.readStream(c, k)
 		if c.stream != k {

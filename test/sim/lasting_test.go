@@ -26,6 +26,7 @@ const (
 // lasting is what ails an instance, whatever its pod.
 type lasting struct {
 	crashes, frozen, diskHangs bool
+	diskFails                  bool          // each write, also after a new mount
 	nodeCutAt                  time.Duration // 0 while its node is connected
 	slowSnapshots              bool          // its full resyncs take longResync
 	forgot                     time.Duration // see oracle.Instance
@@ -43,7 +44,7 @@ var (
 
 	statesOfAnyInstance = []state{
 		well,
-		{name: "killed", begin: func(_ *world, s *server) { s.killForgetting() }},
+		{name: "killed", begin: func(_ *world, s *server) { s.killKeepingPod() }},
 		{name: "backed-off", begin: func(_ *world, s *server) { s.restarts = 5; s.killForgetting() }},
 		{name: "crash-loop", begin: func(_ *world, s *server) { s.lasting.crashes = true; s.killForgetting() }},
 		{name: "frozen", begin: func(_ *world, s *server) { s.lasting.frozen = true; s.prolongFaults() }},
@@ -74,6 +75,15 @@ func (w *world) peerOf(s *server) *server {
 		return w.servers[0]
 	}
 	return w.clients.primary
+}
+
+// killKeepingPod costs a server nothing that its AOF and the pod's shared memory have.
+func (s *server) killKeepingPod() {
+	if s.aof == nil {
+		s.killForgetting()
+		return
+	}
+	s.killContainer()
 }
 
 func (s *server) killForgetting() {
@@ -148,6 +158,9 @@ func (w *world) endLastingFaults() {
 		if s.nodeDown {
 			s.lasting.forgot = w.now // nobody could know of the power loss before
 		}
+		if s.lasting.diskFails {
+			s.failDisk(nil)
+		}
 		s.lasting = lasting{forgot: s.lasting.forgot}
 		s.nodeDown, s.cordoned = false, false
 		if !s.alive && s.hasPod {
@@ -155,6 +168,14 @@ func (w *world) endLastingFaults() {
 		}
 	}
 	w.run(w.healedAt)
+}
+
+// failDisk has each write return an error from now on, or none.
+func (s *server) failDisk(err error) {
+	s.lasting.diskFails, s.disk.err = err != nil, err
+	if s.aof != nil {
+		s.aof.WriteErr = err
+	}
 }
 
 func (s *server) shutDownFileSystem() { s.disk.shutDown, s.aof.WriteErr = true, syscall.EROFS }
@@ -218,7 +239,7 @@ func (s *server) truth() oracle.Instance {
 	}
 	i.Synced = i.Has
 	switch {
-	case s.lasting.diskHangs:
+	case s.lasting.diskHangs, s.lasting.diskFails:
 		i.Disk = oracle.Hangs
 	case s.disk.shutDown:
 		synced := s.disk.aof.Clone()

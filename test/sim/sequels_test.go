@@ -2,7 +2,9 @@ package sim
 
 import (
 	"flag"
+	"math/rand/v2"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -339,6 +341,39 @@ func joiningReplicaIsDeleted(seed uint64) *world {
 	return w
 }
 
+// drawSituation has three instances in any durability, of which the first replica is in the given state.
+func drawSituation(seed uint64, first state) situation {
+	dice := rand.New(rand.NewPCG(seed, 18))
+	modes, ofPrimary := append(sortedKeys(durabilities), auto), slices.Concat(statesOfAnyInstance, plannedMoves)
+	return situation{durability: modes[seed%4], primary: ofPrimary[dice.IntN(len(ofPrimary))], replicas: []state{first, well}}
+}
+
+// diskKeepsFailing has a disk return errors, whatever the mount. The oracle says what the cluster owes beside another fault.
+func diskKeepsFailing(seed uint64) *world {
+	fails := state{name: "disk-fails", begin: func(_ *world, s *server) { s.failDisk(syscall.EIO) }}
+	s := drawSituation(seed, fails)
+	switch other := statesOfAReplica[seed/12%uint64(len(statesOfAReplica))]; seed / 4 % 3 {
+	case 1:
+		s.replicas[1] = other
+	case 2:
+		s.primary, s.replicas[0] = fails, other
+	}
+	w, _ := playSituation(s, replicasFirst, seed)
+	return w
+}
+
+// leaderChangesBetweenFaults owes as much as without that change.
+func leaderChangesBetweenFaults(seed uint64) *world {
+	w, _ := playSituation(drawSituation(seed, statesOfAReplica[seed/4%uint64(len(statesOfAReplica))]), newLeader, seed)
+	return w
+}
+
+// In the first seed the status named no way out. In the second, the failing replica took the place of one whose handover had failed once.
+func TestAReplicaWithAFailingDiskIsNoSuccessor(t *testing.T) {
+	seeds := []uint64{55, 137}
+	playSeeds(t, len(seeds), func(i uint64) *world { return diskKeepsFailing(seeds[i%2]) })
+}
+
 func TestOneFaultAfterAnother(t *testing.T) {
 	stories := map[string]func(uint64) *world{
 		"the replicas keep crashing": replicasKeepCrashing, "all keep crashing": allKeepCrashing, "a late restart": lateRestart,
@@ -347,6 +382,7 @@ func TestOneFaultAfterAnother(t *testing.T) {
 		"the fresh replica restarts": freshReplicaRestarts, "the successor is lost": successorIsLost,
 		"the last voter loses its node": lastVoterLosesItsNode, "the primary returns empty": primaryReturnsEmpty,
 		"the storage fails again": storageFailsAgain, "all crash around a promotion": allCrashAroundAPromotion,
+		"a disk keeps failing": diskKeepsFailing, "the leader changes between faults": leaderChangesBetweenFaults,
 	}
 	for _, name := range sortedKeys(stories) {
 		t.Run(name, func(t *testing.T) { playSeeds(t, *sequelSeeds, stories[name]) })

@@ -43,14 +43,15 @@ type memory struct {
 	checker       checker
 	setAsideError string
 
-	connected   [3]*connection // nil: the client connects when it next has something to say
-	decided     servertest.Decisions
-	turnIsOpen  bool // more events come before the end of this iteration
-	paused      bool
-	stopping    bool // it has got SIGTERM
-	leftOrigin  bool // by a cutover
-	saidGoodBye bool // it exits in order
-	diskWorks   bool
+	connected    [3]*connection // nil: the client connects when it next has something to say
+	decided      servertest.Decisions
+	turnIsOpen   bool // more events come before the end of this iteration
+	paused       bool
+	stopping     bool        // it has got SIGTERM
+	leftOrigin   bool        // by a cutover
+	saidGoodBye  bool        // it exits in order
+	closeReached []*operator // those whose connection was still open when the close of the last process arrived
+	diskWorks    bool
 	diskWatch
 	staleNow time.Duration // the cached clock of an iteration that a freeze has interrupted; 0: there is none
 	relay    *relay        // nil unless it is the primary of a standby
@@ -217,7 +218,7 @@ func (s *server) crash(how servertest.Crash) {
 	w := s.world
 	s.disk.aof.SimulateCrash(how, w.rng.IntN(3))
 	w.say("%s is killed", s.name)
-	s.alive, w.losses.lastCrash = false, w.now
+	s.alive, s.closeReached, w.losses.lastCrash = false, nil, w.now
 	for _, k := range s.connections() {
 		k.Close()
 	}
@@ -321,6 +322,9 @@ func (s *server) status() *instance.Status {
 	if st.Sync != nil && s.machine.ActingPrimary() {
 		s.updatePromise(st.Sync.Settled)
 		s.updateHolderCount(st.Sync.Settled)
+		if s.holderCount.isDue {
+			s.world.fail("G13: %s does not call its terms settled, although enough replicas have all earlier writes", s.name)
+		}
 	}
 	return st
 }

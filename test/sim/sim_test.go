@@ -358,7 +358,11 @@ func (w *world) checkRecovered() {
 	writers, linked := w.census()
 	instances := int(w.api.cluster.Spec.Instances)
 	if w.waitsForAHuman() {
-		w.undecided = true
+		w.undecided, w.lostAll = true, w.asksToStartEmpty()
+		isVoterWithCopy := func(s *server) bool { return slices.Contains(w.api.cluster.Status.Voters, s.name) && w.hasCopy(s) }
+		if w.lostAll && slices.ContainsFunc(w.servers, isVoterWithCopy) {
+			w.fail("G10: the operator asks to start empty, and a voter has a copy")
+		}
 		w.followAdviceToTheEnd()
 		return
 	}
@@ -414,7 +418,7 @@ func TestGuaranteesHoldThroughRandomFaults(t *testing.T) {
 	for seed := uint64(1); seed <= uint64(*seeds); seed++ {
 		w := run(seed, mutation{})
 		failovers += w.clients.failovers
-		if w.undecided {
+		if w.undecided && !w.lostAll {
 			undecided++
 		}
 		if w.broken != "" {

@@ -55,7 +55,8 @@ type world struct {
 
 	reached   []uint8 // by write: the servers that have had it as replicas
 	clients   clients
-	undecided bool // it ended with contradicting data, and a question to a human
+	undecided bool // it ended with a question to a human
+	lostAll   bool // that question was whether to start empty, and not about contradicting data
 	mutation  mutation
 	restored  bool // the status has gone back to a backup
 	recreated bool // the cluster was deleted and created again over its volumes

@@ -618,7 +618,7 @@ spec:
                             to Async
                           rule: self >= 1 && self <= 8
                       mode:
-                        default: Async
+                        default: Auto
                         maxLength: 32
                         type: string
                         x-kubernetes-validations:

@@ -804,9 +804,9 @@ spec:
                         Async
                       rule: self >= 1 && self <= 8
                   mode:
-                    default: Async
+                    default: Auto
                     description: |-
-                      mode of acknowledgement. Auto: a write is acknowledged when it is on a majority of the instances, or synced to the
+                      mode of acknowledgement. Auto, the default: a write is acknowledged when it is on a majority of the instances, or synced to the
                       primary's volume while no replica is in reach, so that a failover loses none. With maxLoss, Auto means Async, and
                       with only minSyncReplicas it means Quorum. Async: a write is acknowledged when the primary has it, and a failover
                       reports how much may have been lost. Quorum: a write is acknowledged when minSyncReplicas replicas have it as

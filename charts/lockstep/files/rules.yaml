@@ -116,6 +116,14 @@ groups:
     annotations:
       summary: "The backup of {{ $labels.namespace }}/{{ $labels.cluster }} lacks recent writes"
       runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepbackupstale
+  - alert: LockstepPrimaryAlone
+    expr: |-
+      max by (namespace, cluster) (lockstep_operator_cluster_condition{condition="QuorumSatisfied", reason="PrimaryAlone"})
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "For five minutes, only the primary of {{ $labels.namespace }}/{{ $labels.cluster }} has had its new writes"
+      runbook_url: https://github.com/lockstep-db/lockstep/blob/main/docs/monitoring.md#lockstepprimaryalone
   - alert: LockstepConditionFalse
     expr: |-
       max by (namespace, cluster, condition) (lockstep_operator_cluster_condition{condition=~"BacklogSufficient|CertificateValid|ConfigApplied|Drainable|LossBounded|MemoryBounded|QuorumSatisfied|StorageReady|UsersReady|BackupVerified|StandbyInSync", status="False"})

@@ -29,6 +29,7 @@ func newStory(t *testing.T, instances int) *story {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo", CreationTimestamp: metav1.NewTime(s.now), Annotations: map[string]string{}},
 		Status:     v1alpha1.LockstepClusterStatus{Epoch: 1, Primary: "demo-1"},
 	}}
+	s.LockstepCluster.Spec.Durability.Mode = v1alpha1.DurabilityAsync
 	v1alpha1.SetDefaults(s.LockstepCluster)
 	for range instances {
 		s.join()

@@ -64,6 +64,9 @@ func (c *Contact) SetPod(pod Pod, listening bool, now time.Time) (changed bool) 
 	if changed {
 		c.pod, c.podUnheard, c.podChangedAt = pod, true, now
 		c.View.Failure, c.View.Outlives, c.View.NoNodeAt = "", "", time.Time{}
+		if c.View.Open() {
+			c.View.LostAt = now // the end of that stream will never be read
+		}
 	}
 	if pod.IP != "" && c.View.TryingSince.IsZero() {
 		c.View.TryingSince = now

@@ -53,6 +53,7 @@ type stage struct {
 
 func newStage(t *testing.T) *stage {
 	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo", ResourceVersion: "1"}}
+	c.Spec.Durability.Mode = v1alpha1.DurabilityAsync
 	v1alpha1.SetDefaults(c)
 	c.Status = v1alpha1.LockstepClusterStatus{
 		Epoch: 1, Primary: "demo-1", PrimaryInstanceID: "id-demo-1", PrimaryBootID: "boot-demo-1", ReplicationID: "H", Voters: names,

@@ -90,6 +90,7 @@ func (w *world) createCluster(name string, spec v1alpha1.LockstepClusterSpec) {
 	w.cluster = &v1alpha1.LockstepCluster{Spec: spec}
 	w.cluster.Namespace, w.cluster.Name, w.cluster.Generation = "default", name, 1
 	w.stamp(&w.cluster.ObjectMeta)
+	w.cluster.Spec.Durability.Mode = v1alpha1.DurabilityAsync
 	v1alpha1.SetDefaults(w.cluster)
 }
 

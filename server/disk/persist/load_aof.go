@@ -35,7 +35,8 @@ func (l *Loader) loadWithLog(done func(error)) {
 			l.core.FoundIntact()
 		}
 		l.foundAOF(found, err, func(err error) {
-			if left.Orderly && l.core.Intact() && err == nil {
+			isIntact := l.core.Intact() && err == nil
+			if isIntact && (left.Orderly || l.aof.Where().Receipt().IsCoveredBy(l.node.History().ID, l.node.Offset())) {
 				l.node.LostNothing()
 			}
 			done(err)

@@ -154,6 +154,7 @@ func (p peers) Acknowledged(instanceID string, linkEpoch uint64, sentAt time.Dur
 // time would only delay the failover of a frozen primary.
 func (p peers) MayAcknowledge(linkEpoch uint64, extends bool) bool {
 	c := p.c
+	c.noteAcknowledgement()
 	if !extends {
 		return c.machine.Acknowledges(linkEpoch)
 	}

@@ -20,6 +20,9 @@ type Log interface {
 	Flush()
 	// Answered notes for the next process that writes up to offset are acknowledged, although a kill would lose them.
 	Answered(offset int64)
+	// Confirmed notes for the next process that this replica has acknowledged nothing beyond an offset of the history id, and that
+	// no earlier process has. An offset of 0 withdraws the note.
+	Confirmed(id string, offset int64)
 	// Rename records that the stream has another replication ID from the position on.
 	Rename(at aof.Position)
 	// Rotate begins another file at the position.
@@ -220,6 +223,7 @@ func (c *Core) commitToEnd() aof.Position {
 // election assumes that an AOF with the new ID has all of the old stream.
 func (c *Core) renameLog() {
 	if c.log.queue != nil {
+		c.log.queue.Confirmed("", 0) // a new primary acknowledges without a note
 		c.log.queue.Rename(c.commitToEnd())
 	}
 }

@@ -42,6 +42,20 @@ func (c *Core) FoundNoSharedMemory() {
 	c.FoundLoss()
 }
 
+// noteAcknowledgement precedes each acknowledgement of a replica. If the replica is then killed and restarts in its pod, it can prove
+// that it has lost nothing, and its vote counts at once.
+func (c *Core) noteAcknowledgement() {
+	if c.log.queue == nil {
+		return
+	}
+	c.Commit()
+	var offset int64
+	if c.node.CaughtUp() {
+		offset = c.node.Offset()
+	}
+	c.log.queue.Confirmed(c.node.History().ID, offset)
+}
+
 // Unvouch records that acknowledged writes may be missing. KeepClaim then stores ClaimsNothing, unless the AOF is
 // complete and the instance has caught up with its primary.
 func (c *Core) Unvouch() { c.log.claim.hasAllWrites = false }

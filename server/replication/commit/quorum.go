@@ -68,8 +68,8 @@ func syncTerms(epoch uint64, t *instance.SyncTerms) link.SyncTerms {
 	return link.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, Epoch: epoch, MaxLoss: millis(t.MaxLossMillis)}
 }
 
-// setSync applies the operator's quorum settings. Tracking starts afresh if the quorum is turned on or off, if the
-// loss bound changes, or if the primary begins or ceases to be alone. Other changes, such as the number of replicas, concern only the node.
+// setSync applies the operator's quorum settings. Tracking starts afresh if the quorum is turned on or off, if the loss bound
+// changes, or if the primary begins or ceases to be alone. Other changes, such as the number of replicas, concern only the node.
 //
 // before is the grace period that the primary has kept until now. A shorter loss bound is phased in from there. A new role
 // has kept none, and passes 0.

@@ -164,23 +164,44 @@ func TestStories(t *testing.T) {
 		"a broken invariant refuses writes, and acknowledges none": "standalone everysec write tamper reply=drop refuses=true",
 	} {
 		t.Run(name, func(t *testing.T) {
-			steps := strings.Fields(story)
-			r := newRig(t, steps[0] == "cluster")
-			for i, step := range steps[1:] {
-				if what, want, expects := strings.Cut(step, "="); expects {
-					if got := fmt.Sprint(observations[what](r)); got != want {
-						t.Fatalf("after %s: %s is %s, want %s", steps[:i+1], what, got, want)
-					}
-				} else if d, err := time.ParseDuration(step); err == nil {
-					r.Pass(d)
-				} else {
-					actions[step](r)
-				}
-			}
-			if err := cmp.Or(r.Misuse, r.Core.Failure()); r.Misuse != nil || errors.Is(err, commit.ErrInvariant) != strings.Contains(story, "tamper") {
-				t.Errorf("in the end: %v", err)
-			}
+			tell(t, story)
 		})
+	}
+}
+
+// Whatever terms a primary has had, and however busy it is at the change, the new terms rule once the replica has caught up.
+func TestNewTermsTakeEffectUnderLoad(t *testing.T) {
+	showsTerms := map[string]string{
+		"async":      "write reply=release 9s grant write reply=release",
+		"quorum":     "write reply=advance ack reply=release",
+		"bound":      "write reply=release 1999ms write reply=release 1ms write reply=advance",
+		"wide-bound": "write reply=release 7999ms write reply=release 1ms write reply=advance",
+	}
+	for before := range showsTerms {
+		for after, proof := range showsTerms {
+			t.Run(before+" to "+after, func(t *testing.T) {
+				tell(t, "cluster "+before+" other reply=none "+after+" other reply=none ack grant reply=none "+proof)
+			})
+		}
+	}
+}
+
+func tell(t *testing.T, story string) {
+	steps := strings.Fields(story)
+	r := newRig(t, steps[0] == "cluster")
+	for i, step := range steps[1:] {
+		if what, want, expects := strings.Cut(step, "="); expects {
+			if got := fmt.Sprint(observations[what](r)); got != want {
+				t.Fatalf("after %s: %s is %s, want %s", steps[:i+1], what, got, want)
+			}
+		} else if d, err := time.ParseDuration(step); err == nil {
+			r.Pass(d)
+		} else {
+			actions[step](r)
+		}
+	}
+	if err := cmp.Or(r.Misuse, r.Core.Failure()); r.Misuse != nil || errors.Is(err, commit.ErrInvariant) != strings.Contains(story, "tamper") {
+		t.Errorf("in the end: %v", err)
 	}
 }
 

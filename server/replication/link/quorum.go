@@ -177,8 +177,7 @@ func (n *Node) OwesSyncs() bool {
 // and its vote proves nothing about them.
 func (n *Node) CaughtUp() bool { return n.caughtUp }
 
-// LostNothing is called at the start when the last process ended in order, with all of its data on
-// the disk.
+// LostNothing is called at the start when the AOF has all that earlier processes have acknowledged.
 func (n *Node) LostNothing() { n.caughtUp = true }
 
 // noteCaughtUp compares the applied stream with the primary's when this link began. This

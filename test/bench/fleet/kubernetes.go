@@ -85,7 +85,9 @@ func createNamespaces(ctx context.Context, c client.Client, installations int) e
 }
 
 func newCluster(key client.ObjectKey) *v1alpha1.LockstepCluster {
-	return &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+	c.Spec.Durability.Mode = v1alpha1.DurabilityAsync // the stand-ins acknowledge nothing
+	return c
 }
 
 // census sums up the statuses of all clusters.

@@ -14,7 +14,7 @@ import (
 // addSet creates a set with all shards but one, and scales it out: every shard then gives slots to the last.
 func (b *bench) addSet(ctx context.Context) error {
 	set := &v1alpha1.LockstepShardSet{ObjectMeta: metav1.ObjectMeta{Namespace: namespace(0), Name: "set"}}
-	set.Spec.Shards = int32(b.shards - 1)
+	set.Spec.Shards, set.Spec.Template.Durability.Mode = int32(b.shards-1), v1alpha1.DurabilityAsync
 	progress("creating a set of %d shards", set.Spec.Shards)
 	if err := b.client.Create(ctx, set); err != nil {
 		return fmt.Errorf("create shard set: %w", err)

@@ -132,10 +132,11 @@ func (s State) afterCatchingUp(counts func(Instance) bool) State {
 	misled := slices.ContainsFunc(s.Instances[1:], func(i Instance) bool { return i.Process == Runs && i.Disk != Works })
 	for n, i := range s.Instances {
 		inTime := !s.Evicted || i.ready() || (s.delay(i) < max(shutdownWait, s.HandOn) && !misled)
+		acknowledgesFromMemory := s.Adapts && s.Evicted && i.Process == Runs && i.Disk != Works
 		if n > 0 && counts(i) && i.reaches(*old) && inTime {
 			s.Instances[n] = Instance{Name: i.Name, CutFrom: i.CutFrom, Has: old.Has, Synced: old.Has}
-		} else if n > 0 && s.Adapts && s.Evicted && i.Process == Runs && i.reaches(*old) {
-			s.Instances[n].Has = old.Has // it may go on acknowledging from its memory, whatever its disk does
+		} else if n > 0 && acknowledgesFromMemory && i.reaches(*old) {
+			s.Instances[n].Has = old.Has
 		}
 	}
 	return s

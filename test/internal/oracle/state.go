@@ -39,7 +39,7 @@ type Instance struct {
 	// what a new mount would leave. Both are NoData for an empty instance.
 	Has, Synced time.Duration
 	// Forgot is when the operator could first know that the instance may have lost writes that it had acknowledged; 0 if that
-	// has never happened. A replica forgets when it is killed. The primary forgets only with its node's power or its volume.
+	// has never happened. A replica forgets when it is killed and loses its pod, or has no AOF. The primary forgets only with its node's power or its volume.
 	Forgot time.Duration
 	// CatchUp is how long the instance needs to get all writes of the last primary, by a slow link or a full resync.
 	CatchUp time.Duration

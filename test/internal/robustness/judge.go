@@ -112,10 +112,22 @@ func (r *Record) tooMuchLoss() *Violation {
 		return broken(NoMoreLoss, first.Ended, "%d acknowledged writes are lost, although no fault has struck the primary", len(lost))
 	case kind.Quorum:
 		return broken(NoMoreLoss, first.Ended, "%d acknowledged writes are lost in mode Quorum", len(lost))
+	case kind.Auto && !r.mayHaveLostAllHolders():
+		return broken(NoMoreLoss, first.Ended, "%d acknowledged writes are lost in mode Auto", len(lost))
 	case kind.MaxLoss > 0 && longest > kind.MaxLoss:
 		return broken(NoMoreLoss, first.Ended, "one failover has lost writes of %s, and maxLoss is %v", seconds(longest), kind.MaxLoss)
 	}
 	return nil
+}
+
+// mayHaveLostAllHolders reports whether two instances have lost their power, mount or volume. Mode Auto then reports a loss (G18).
+func (r *Record) mayHaveLostAllHolders() bool {
+	spared := slices.DeleteFunc(slices.Clone(r.Instances), func(name string) bool {
+		return r.anyFault(0, r.End, func(f Fault) bool {
+			return f.strikes(name) && slices.Contains([]Effect{PoweredOff, ShutDown, VolumeLost}, f.Effect)
+		})
+	})
+	return len(r.Instances)-len(spared) >= 2
 }
 
 // losses divides lost writes into spans that no surviving write interrupts, and so into what each failover has lost. A span is
@@ -153,7 +165,7 @@ func (r *Record) needlessLoss() *Violation {
 		}
 		state := r.truth(failover, replicated)
 		// A wait or a further failover can outlast that span. An instance that has lost its node meanwhile cannot be chosen any more.
-		chosenAt := r.firstWriteAfter(loss.until)
+		chosenAt := r.lastCommit(span{loss.until, r.firstWriteAfter(loss.until)})
 		for n, i := range state.Instances {
 			hasNoNode := func(f Fault) bool { return (f.Effect == PoweredOff || f.Effect == NoNode) && f.strikes(i.Name) }
 			if r.anyFault(chosenAt, chosenAt, hasNoNode) {
@@ -166,6 +178,17 @@ func (r *Record) needlessLoss() *Violation {
 		}
 	}
 	return nil
+}
+
+// lastCommit returns when the status has last named a new primary during a span, or else the span's end.
+func (r *Record) lastCommit(w span) time.Duration {
+	for n := len(r.Statuses) - 1; n > 0; n-- {
+		s := r.Statuses[n]
+		if s.At >= w.from && s.At <= w.until && s.Primary != "" && s.Primary != r.Statuses[n-1].Primary {
+			return s.At
+		}
+	}
+	return w.until
 }
 
 // firstWriteAfter returns when the next write ran that the final data has.
@@ -220,7 +243,8 @@ func (r *Record) lossReports() (reports []Status) {
 
 // anomaly finds a history that is not serializable. Only a loss explains that, which a person has accepted and a report admits.
 func (r *Record) anomaly() *Violation {
-	hasAcceptedLoss := len(r.Consents) > 0 && len(r.lossReports()) > 0
+	hasConsent := len(r.Consents) > 0 || (r.Episode.Kind.Auto && r.mayHaveLostAllHolders())
+	hasAcceptedLoss := hasConsent && len(r.lossReports()) > 0
 	if len(r.Anomalies) == 0 || hasAcceptedLoss {
 		return nil
 	}

@@ -273,7 +273,7 @@ func (r *Record) needlessFailover() *Violation {
 			continue
 		}
 		isCause := func(f Fault) bool {
-			blocks := f.Effect == CutOff && r.Episode.Kind.NeedsReplicas()
+			blocks := f.Effect == CutOff && (r.Episode.Kind.NeedsReplicas() || r.Episode.Kind.Auto)
 			return f.Planned || blocks || slices.Contains(f.Impairs, s.Replaced)
 		}
 		if !r.anyFault(r.blameBegins(s.At, r.allowing(blameLasts)), s.At, isCause) {

@@ -20,7 +20,7 @@ func story(kind string, outage time.Duration, faults ...Fault) *Record {
 	r := &Record{Instances: []string{"a", "b", "c"}, Faults: faults, Recovered: true, End: 60 * s}
 	r.Episode = Episode{Condition: "none", Event: "kill", Seed: 1}
 	r.Episode.Kind = Kinds[slices.IndexFunc(Kinds, func(k Kind) bool { return k.Name == kind })]
-	r.Statuses = []Status{{Phase: "Healthy", Primary: "a", Available: true}}
+	r.Statuses = []Status{{Phase: "Healthy", Primary: "a", Available: true, SyncReplicas: 1}}
 	if outage > 0 {
 		r.Statuses = append(r.Statuses, Status{At: struck + s/2, Phase: "FailingOver", Electing: true},
 			Status{At: struck + outage, Phase: "Healthy", Primary: "b", Available: true, Epoch: 2, Replaced: "a",
@@ -123,6 +123,7 @@ func TestTheJudge(t *testing.T) {
 
 		{"a loss in a drain", story("async", s, drained, lagging).losing(s), NoMoreLoss},
 		{"unless a person has accepted it", story("async", 5*s, deleted, lagging).losing(s).changed(consents(14 * s)), ""},
+		{"a loss in mode Auto", story("auto", s, killed).losing(s), NoMoreLoss},
 		{"a loss in mode Quorum", story("quorum", s, killed).losing(s), NoMoreLoss},
 		{"a loss within maxLoss", story("max-loss", s, killed, lagging).losing(5 * s), ""},
 		{"a loss beyond maxLoss", story("max-loss", s, killed, lagging).losing(5*s + s/5), NoMoreLoss},
@@ -212,11 +213,12 @@ func TestTheJudge(t *testing.T) {
 }
 
 func TestAnInstanceThatIsOffAtTheElectionIsNoBetterChoice(t *testing.T) {
-	const exits, elected = 20 * s, 30 * s
+	const exits, committed, elected = 20 * s, 27 * s, 30 * s
 	lagging := Fault{Until: 50 * s, Lags: []string{"b", "c"}, Effect: SlowLink, Peer: "a"}
 	shutdown := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}, Effect: Evicted}
-	for offAt, isNeedless := range map[time.Duration]bool{elected - 5*s: false, elected + 5*s: true} {
+	for offAt, isNeedless := range map[time.Duration]bool{committed - s: false, committed + s: true, elected + 5*s: true} {
 		r := story("async", 0, lagging, shutdown, Fault{From: offAt, Until: 50 * s, Impairs: []string{"a"}, Effect: PoweredOff})
+		r.Statuses = append(r.Statuses, Status{At: committed, Primary: "b", Electing: true})
 		r.Requests = slices.DeleteFunc(r.Requests, func(q Request) bool { return q.Sent >= exits && q.Sent < elected })
 		for i, q := range r.Requests {
 			if q.Sent > 5*s && q.Sent < exits {
@@ -261,7 +263,7 @@ func TestThePageNamesEachFailure(t *testing.T) {
 
 func TestThePageBeginsWithTheDefaultCluster(t *testing.T) {
 	kill := Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed}
-	page := Page("abc", []*Record{story("quorum", 2*s, kill), story("async", s, kill)})
+	page := Page("abc", []*Record{story("quorum", 2*s, kill), story("auto", s, kill)})
 	beforeGrids, _, _ := strings.Cut(page, "## Failures of the primary")
 	if want := "| `kill` | the primary is killed | 1.1 s (a) |"; !strings.Contains(beforeGrids, want) {
 		t.Errorf("the page does not begin with %q:\n%s", want, page)
@@ -270,7 +272,7 @@ func TestThePageBeginsWithTheDefaultCluster(t *testing.T) {
 
 func TestTheCloudsPageKeepsTheTimersApart(t *testing.T) {
 	kill := Fault{From: struck, Until: struck, Impairs: []string{"a"}, Effect: Killed}
-	spot, slowKill := story("async", s, kill), story("quorum", 2*s, kill).losing(s)
+	spot, slowKill := story("auto", s, kill), story("quorum", 2*s, kill).losing(s)
 	spot.Episode.Event = "spot"
 	page := CloudPage("abc", []*Record{spot}, []*Record{slowKill})
 	short, defaults, _ := strings.Cut(page, "## With Kubernetes' default timers")

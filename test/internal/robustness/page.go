@@ -236,7 +236,9 @@ func writeKinds(page *strings.Builder) {
 	page.WriteString("\n| letter | cluster | instances | durability | lease |\n|---|---|---|---|---|\n")
 	for _, k := range Kinds {
 		durability := "`Async`"
-		if k.Quorum {
+		if k.Auto {
+			durability = "`Auto`"
+		} else if k.Quorum {
 			durability = "`Quorum`"
 		} else if k.MaxLoss > 0 {
 			durability = fmt.Sprintf("`maxLoss: %v`", k.MaxLoss)

@@ -69,6 +69,7 @@ var Events = []Trouble{
 type Kind struct {
 	Name      string
 	Instances int
+	Auto      bool
 	Quorum    bool
 	MaxLoss   time.Duration // 0: none
 	Lease     time.Duration
@@ -80,11 +81,11 @@ const defaultLease = 1200 * time.Millisecond
 
 // Kinds are the clusters that take turns. The first is the default cluster.
 var Kinds = []Kind{
-	{Name: "async", Instances: 3, Lease: defaultLease},
+	{Name: "auto", Instances: 3, Lease: defaultLease, Auto: true},
 	{Name: "max-loss", Instances: 3, Lease: defaultLease, MaxLoss: 5 * time.Second},
 	{Name: "quorum", Instances: 3, Lease: defaultLease, Quorum: true},
-	{Name: "async-long-lease", Instances: 3, Lease: 2 * time.Second},
-	{Name: "async-pair", Instances: 2, Lease: defaultLease},
+	{Name: "async", Instances: 3, Lease: defaultLease},
+	{Name: "auto-pair", Instances: 2, Lease: defaultLease, Auto: true},
 	{Name: "max-loss-pair", Instances: 2, Lease: 5 * time.Second, MaxLoss: 5 * time.Second},
 	{Name: "shards", Instances: 3, Lease: defaultLease, Quorum: true, Sharded: true},
 	{Name: "ephemeral", Instances: 3, Lease: defaultLease, Ephemeral: true},
@@ -92,6 +93,9 @@ var Kinds = []Kind{
 
 // NeedsReplicas reports whether the primary stops accepting writes without replicas.
 func (k Kind) NeedsReplicas() bool { return k.Quorum || k.MaxLoss > 0 }
+
+// KeepsWrites reports whether each reply waits until the write is safe from a failover.
+func (k Kind) KeepsWrites() bool { return k.Auto || k.Quorum }
 
 // Episode is one event in one condition.
 type Episode struct {
@@ -200,7 +204,7 @@ func cloudEpisodes(seed uint64) []Episode {
 		}
 	}
 	for _, event := range []string{"upgrade-in-turn", "upgrade-all-cordoned"} {
-		for _, kind := range []string{"async", "max-loss", "quorum", "ephemeral"} {
+		for _, kind := range []string{"auto", "async", "max-loss", "quorum", "ephemeral"} {
 			episodes = append(episodes, choose(seed, "none", event, kind)...)
 		}
 	}

@@ -16,6 +16,8 @@ type Status struct {
 	At      time.Duration
 	Phase   string
 	Primary string
+	// SyncReplicas is how many replicas hold each write.
+	SyncReplicas int
 	// Available and Message are those of the condition PrimaryAvailable. Electing says that no primary acts at all.
 	Available, Electing bool
 	Message             string
@@ -29,7 +31,7 @@ type Status struct {
 
 // StatusOf returns what the judge needs of a cluster's status.
 func StatusOf(st *v1alpha1.LockstepClusterStatus) Status {
-	s := Status{Phase: string(st.Phase), Primary: st.Primary, Electing: st.Failover != nil}
+	s := Status{Phase: string(st.Phase), Primary: st.Primary, SyncReplicas: int(st.SyncReplicas), Electing: st.Failover != nil}
 	if available := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionPrimaryAvailable); available != nil {
 		s.Available, s.Message = available.Status == metav1.ConditionTrue, available.Message
 		s.Electing = s.Electing || available.Reason == v1alpha1.ReasonPrimaryUnreachable

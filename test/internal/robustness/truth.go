@@ -30,7 +30,7 @@ func (f Fault) endsProcess() bool {
 // aftermath is for how long after its end a fault still counts, during a span. That is longer for a restarted instance that has had no
 // primary to follow since, because the election first waits for the absent instances.
 func (r *Record) aftermath(f Fault, w span, podStart time.Duration) time.Duration {
-	if !f.isCrash() || !f.endsProcess() || r.Episode.Kind.Quorum {
+	if !f.isCrash() || !f.endsProcess() || r.Episode.Kind.KeepsWrites() {
 		return podStart
 	}
 	isAwaited := func(other Fault) bool {
@@ -50,6 +50,9 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 	state := oracle.State{Lease: kind.Lease, MaxLoss: kind.MaxLoss, PodStart: podStart, Leads: !r.statusAt(w.from).Electing}
 	if kind.NeedsReplicas() {
 		state.MinSync = len(r.Instances) / 2
+	}
+	if kind.Auto {
+		state.Adapts, state.MinSync = true, r.statusAt(w.from).SyncReplicas
 	}
 	if kind.Ephemeral {
 		state.HandOn = gracePeriod

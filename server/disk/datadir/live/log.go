@@ -74,9 +74,10 @@ type Log struct {
 
 // opened is what ends when appendonly is switched off.
 type opened struct {
-	files *aof.Log // nil: the Core has no Log
-	lock  *durable.Lock
-	once  bool // appendonly is no, and BGREWRITEAOF has asked for files with the present data
+	files   *aof.Log // nil: the Core has no Log
+	lock    *durable.Lock
+	receipt *aof.Receipt // nil while files is
+	once    bool         // appendonly is no, and BGREWRITEAOF has asked for files with the present data
 
 	buffered    bool  // as the Core has last said
 	uncommitted int64 // bytes since the last Commit
@@ -203,7 +204,7 @@ func (l *Log) newFiles(found *aof.Stored) *aof.Log {
 }
 
 func (l *Log) start(found *aof.Stored) aof.Position {
-	l.files = l.newFiles(found)
+	l.files, l.receipt = l.newFiles(found), l.Where().Receipt()
 	return l.core.OpenLog(queue{l})
 }
 
@@ -300,6 +301,9 @@ func (l *Log) switchedOn(found *aof.Stored, err error) {
 // switchOff closes and unlocks the files in the background, since both may wait for the disk.
 func (l *Log) switchOff() {
 	l.core.CloseLog()
+	if l.On() {
+		l.receipt.Close()
+	}
 	files, lock, closing := l.files, l.lock, make(chan struct{})
 	l.opened, l.closing = opened{rewrite: l.rewrite.outcome()}, closing
 	l.o.Background.Go(func() {
@@ -358,6 +362,7 @@ func (l *Log) Close() error {
 		return nil
 	}
 	defer l.core.CloseLog()
+	defer l.receipt.Close()
 	before, complete, unfiled := l.files.Progress(), l.core.LogIsComplete(), l.core.Unfiled()
 	switch err := l.files.Close(); {
 	case err == nil:

@@ -32,6 +32,8 @@ func (q queue) Waiting() int64         { return q.files.Waiting() }
 func (q queue) Answered(offset int64)  { q.files.Answered(offset) }
 func (q queue) Await()                 { q.files.Await() }
 
+func (q queue) Confirmed(id string, offset int64) { q.receipt.Note(id, offset) }
+
 func (q queue) SetBuffered(on bool) {
 	q.buffered = on
 	q.files.SetBuffered(on)

@@ -61,6 +61,9 @@ type Disk struct {
 	memory     [][]byte // the frames in shared memory, which follow the files
 	usesMemory bool     // the files record that shared memory may have further frames
 
+	receiptID     string // see aof.Receipt
+	receiptOffset int64
+
 	// Claim is the note on the volume that tells the next process whether the AOF has all acknowledged writes.
 	Claim commit.Claim
 	// LostOnlyMemory says that the Claim has become ClaimsNothing only because the shared memory is gone.
@@ -90,10 +93,18 @@ func (d *Disk) SimulateCrash(c Crash, unsyncedKept int) {
 	} else if d.usesMemory || mayLoseUnsynced {
 		d.Claim = commit.ClaimsNothing
 	}
+	if c != Kill {
+		d.receiptOffset = 0
+	}
 	if c == PowerLoss {
 		d.records = d.records[:min(len(d.records), d.synced+unsyncedKept)]
 	}
 	d.memory, d.usesMemory = nil, false
+}
+
+// CoversReceipt is aof.Receipt.IsCoveredBy, of the files.
+func (d *Disk) CoversReceipt() bool {
+	return d.receiptOffset > 0 && d.receiptOffset <= d.end().Offset && d.receiptID == d.end().History.ID
 }
 
 // Read returns the base, the commands that follow the base in the files, and the position at which the commands end.

@@ -338,6 +338,9 @@ func (l *Log) SetPolicy(p aof.Policy) {
 // Answered implements commit.Log. The model's next process is told nothing.
 func (l *Log) Answered(int64) {}
 
+// Confirmed implements commit.Log.
+func (l *Log) Confirmed(id string, offset int64) { l.disk.receiptID, l.disk.receiptOffset = id, offset }
+
 // SetBuffered implements commit.Log.
 func (l *Log) SetBuffered(on bool) {
 	l.buffered = on
