@@ -18,7 +18,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/rig/contract"
 )
 
-// The simulation's lock and election pass the same tests: see docs/internals/stand-ins.md.
+// The simulation's lock and election pass the same tests: see test/rig/contract/README.md.
 
 // lockClient is client-go's LeaseLock. It implements contract.LockClient.
 type lockClient struct {

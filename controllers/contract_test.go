@@ -20,7 +20,7 @@ import (
 )
 
 // The simulation takes each fact that a host reports for true, and each order for carried out. These tests hold the real host to
-// that. docs/internals/host-contract.md lists what each fact and order must mean.
+// that. test/rig/contract/README.md lists what each fact and order must mean.
 
 func TestContractOfTheEndOfAStream(t *testing.T) {
 	type facts struct {

@@ -14,7 +14,7 @@ import (
 )
 
 // An election takes ArchiveEnd for the end of the archive, and a move deletes keys when ArchivedUntil has passed it.
-// docs/internals/host-contract.md says what both must mean.
+// test/rig/contract/README.md says what both must mean.
 
 // reportingStory is a story whose archiver answers over a real socket, each time a second after it was asked.
 func reportingStory(t *testing.T, report control.Status) *story {

@@ -9,7 +9,15 @@ import (
 )
 
 // A copy of a whole volume brings an epoch along, so it looks like a member that has been away. To tell the two apart,
-// each volume carries the UID of its cluster. docs/decisions/volumes-know-their-cluster.md has the reasons.
+// each volume carries the UID of its cluster. docs/decisions.md says what that does not protect.
+//
+// The first election gives the resource's UID to every volume. After that the UID goes with the data: a new primary keeps the one
+// that it has, and a replica gets its primary's. So nothing changes when a tool restores the resource under a new UID.
+// A volume with another UID is fenced like any other, and so holds up no failover. Epochs of two clusters are not compared.
+// A missing UID differs from none.
+//
+// An administrator is asked in vain if a cluster is deleted during its first election and created again, since its volumes then
+// have two UIDs. Deleting the claim that the condition Stalled names ends that.
 
 // differ reports whether two UIDs are known to be those of different clusters.
 func differ(a, z string) bool { return a != "" && z != "" && a != z }

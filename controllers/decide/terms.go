@@ -48,4 +48,4 @@ package decide
 //     slots the shard holds. floor.go explains the floor.
 //
 // In an instance's status, Window is the replication backlog, Log is the AOF, and Sync is the state of the write quorum. G10 and the
-// like name guarantees in docs/guarantees.md.
+// like name guarantees in docs/internals/guarantees.md.

@@ -1,7 +1,7 @@
 # Recovery.
 
 # Options replace this default, so that only a complete run rewrites the manual.
-RECOVERY ?= -recovery.page '$(CURDIR)/docs/reference/benchmarks-recovery.md'
+RECOVERY ?= -recovery.page '$(CURDIR)/test/results/recovery.md'
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-recovery

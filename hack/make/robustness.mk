@@ -30,12 +30,12 @@ test-platforms: ## The clouds' upgrades, spot notices and slow Services, and the
 
 ##@ Generators and tools
 .PHONY: robustness-page
-robustness-page: ## Write docs/reference/robustness.md from the records in RESULTS
-	go run ./test/internal/robustness/report -page docs/reference/robustness.md '$(RESULTS)'
+robustness-page: ## Write test/results/robustness.md from the records in RESULTS
+	go run ./test/internal/robustness/report -page test/results/robustness.md '$(RESULTS)'
 
 .PHONY: platforms-page
-platforms-page: ## Write docs/reference/cloud-episodes.md from the records of test-platforms
-	go run ./test/internal/robustness/report -cloud-page docs/reference/cloud-episodes.md '$(RESULTS)' '$(RESULTS)-real-timers'
+platforms-page: ## Write test/results/cloud-episodes.md from the records of test-platforms
+	go run ./test/internal/robustness/report -cloud-page test/results/cloud-episodes.md '$(RESULTS)' '$(RESULTS)-real-timers'
 
 ##@ Parts of long runs
 .PHONY: test-split-brain

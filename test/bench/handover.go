@@ -10,7 +10,7 @@ import (
 	"github.com/lockstep-db/lockstep/api/instance"
 )
 
-// handoverLimit is how long a planned move may pause writes: G9 in docs/guarantees.md.
+// handoverLimit is how long a planned move may pause writes: G9 in docs/internals/guarantees.md.
 const handoverLimit = 500 * time.Millisecond
 
 // measureHandover times the steps of a planned move, while readers use up all the time of both instances.

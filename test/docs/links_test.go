@@ -102,7 +102,7 @@ func TestTheTestsThatPagesCiteExist(t *testing.T) {
 			declared[string(match[1])] = true
 		}
 	}
-	for _, name := range files(t, repository, "docs", ".md") {
+	for _, name := range slices.Concat(files(t, repository, "docs", ".md"), files(t, repository, "test", ".md")) {
 		for _, match := range citation.FindAllSubmatch(read(t, repository, name), -1) {
 			if !declared[string(match[1])] {
 				t.Errorf("%s cites %s, which does not exist", name, match[1])

@@ -34,7 +34,7 @@ func TestEverySampleIsInTheIndex(t *testing.T) {
 	}
 }
 
-// The rule of docs/sizing.md.
+// The rule of docs/production.md#autoscaling.
 const (
 	memoryForData = 1.75
 	volumeForData = 4

@@ -18,7 +18,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/rig/contract"
 )
 
-// The simulations' pods, claims, scheduler and kubelet pass the same tests: see docs/internals/stand-ins.md.
+// The simulations' pods, claims, scheduler and kubelet pass the same tests: see test/rig/contract/README.md.
 func TestContractOfKubernetes(t *testing.T) {
 	t.Run("pods and claims", func(t *testing.T) {
 		t.Parallel()

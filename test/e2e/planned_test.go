@@ -18,7 +18,7 @@ import (
 
 // pauseOfPlannedMove bounds the median. It only tells a handover from a save or a lease
 // that is waited for: guarantee G9 says 500 ms, and a machine that runs three nodes and
-// something else beside them takes longer for everything. docs/reference/failover-times.md has the figures.
+// something else beside them takes longer for everything. docs/benchmarks.md#failover-times-on-kubernetes has the figures.
 const pauseOfPlannedMove = 2 * time.Second
 
 // plannedMoves are those in which the server is told to end before its role has moved.

@@ -17,7 +17,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/internal/robustness"
 )
 
-// Every event in every condition: see docs/internals/robustness.md. Package robustness has the plan, the clients and the judge.
+// Every event in every condition: see test/internal/robustness/README.md. Package robustness has the plan, the clients and the judge.
 // The files robustness_*_test.go do what needs Kubernetes.
 
 // These are set by make test-robustness. make test-e2e sets envSample to a text that chooses a few episodes.

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	availabilityPage = "../../docs/reference/availability.md"
+	availabilityPage = "../results/availability.md"
 	gridMark         = "<!-- The rest is written by make availability-table. -->\n"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/rig/contract"
 )
 
-// The real parts pass the same tests: see docs/internals/stand-ins.md.
+// The real parts pass the same tests: see test/rig/contract/README.md.
 
 // contractSeeds is how often a contract is played whose stand-in draws its delays.
 const contractSeeds = 20

@@ -394,7 +394,7 @@ func (f plantedFault) catch(t *testing.T) {
 }
 
 func TestEachGuaranteeHasAPlantedFault(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/guarantees.md")
+	manual, err := os.ReadFile("../../docs/internals/guarantees.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,23 @@
 // Two leases are involved. A primary accepts writes only while it has a lease, which its replicas' acknowledgements or
 // a grant from the operator renew. The lock is the Kubernetes Lease that makes one operator replica the leader.
 //
+// These rules keep at most one primary:
+//
+//   - A grant is recorded before it is sent, and an election waits out the last one. That prevents a primary that lives on the
+//     operator's grants still writing beside its successor.
+//   - An election waits one lease after the pod of a replica has gone. That prevents a lease that the last acknowledgement of a
+//     forgotten replica still keeps.
+//   - A leader grants only for 1 s after it sent its last renewal of the lock. That prevents a grant that the next leader has
+//     not counted.
+//   - A leader writes the status before its first grant, and after an election whose write had no answer. That prevents an
+//     election that is stored late, while its primary gets leases again.
+//   - A leader elects only on a version of the status that it read while it held the lock. That prevents a replaced leader's
+//     election, stored while its successor still grants.
+//   - An election ends only when the lock shows that no successor came before it was stored. That prevents a replaced leader
+//     promoting while its successor's grant runs.
+//   - Once the cluster has data, a pod learns the epoch only after it has reported what its volume holds. That prevents a
+//     foreign volume that looks out of date, and is overwritten.
+//
 // Other words:
 //
 //   - The host is the code that runs a Driver, and does all I/O for the Driver.

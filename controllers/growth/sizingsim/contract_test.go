@@ -24,7 +24,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/rig/contract"
 )
 
-// The simulated Kubernetes and a real one pass the same tests: see docs/internals/stand-ins.md.
+// The simulated Kubernetes and a real one pass the same tests: see test/rig/contract/README.md.
 
 // contractAdmission is what both API servers demand.
 var contractAdmission = admission{maxLimit: 2 * gi, memoryQuota: 3 * gi, maxClaim: 8 * gi, storageQuota: 12 * gi}

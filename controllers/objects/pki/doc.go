@@ -10,4 +10,7 @@
 //
 // The package knows neither Kubernetes' API nor where its certificates are stored.
 // Only Material.Authority holds the authority's key, which must not reach a pod.
+//
+// The instance API has to work in every Kubernetes from the first minute, so these certificates do not come from cert-manager.
+// The instances' certificate names the cluster, because the addresses of pods change.
 package pki

@@ -22,7 +22,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/objects/scope"
 )
 
-// docs/internals/host-contract.md says what each of these facts and orders must mean.
+// test/rig/contract/README.md says what each of these facts and orders must mean.
 
 // A pending pod counts as empty, and an ended container as the end of its lease.
 func TestContractOfWhatHasRunInAPod(t *testing.T) {

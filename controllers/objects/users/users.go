@@ -2,6 +2,15 @@
 // instances have to be told. Package credentials has the rules; app_secret.go keeps the Secret for applications.
 //
 // A Memory belongs to its cluster's reconcile. The package sends nothing to instances.
+//
+//   - A user whose rules cannot be used keeps the old ones, with the new passwords. Otherwise a slip of the pen in one user
+//     would keep the leaked password of another alive.
+//   - An instance that has never heard of users lets nobody in, whatever its data directory holds. One that is restarted while
+//     the operator is away has its file.
+//   - Instances log in as lockstep-replication. Its password, one for each cluster, comes with the users, and stays in memory:
+//     after a restart an instance needs the operator anyway before it may follow anybody. Only this user can introduce an
+//     instance, with which it could fence a primary or extend its lease, or pass on a client, which then has the rights of
+//     another user. An application can do neither, whatever its rules are.
 package users
 
 import (

@@ -17,7 +17,7 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/objects/scope"
 )
 
-// docs/internals/host-contract.md says what each of these facts and orders must mean.
+// test/rig/contract/README.md says what each of these facts and orders must mean.
 
 func servedCluster() *v1alpha1.LockstepCluster {
 	c := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "demo", UID: "this"}}

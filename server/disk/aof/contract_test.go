@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// The tests of crashes run on memFS, so memFS must behave as a real file system does. See docs/internals/stand-ins.md.
+// The tests of crashes run on memFS, so memFS must behave as a real file system does. See test/rig/contract/README.md.
 
 // folder is a directory of a file system under test.
 type folder struct {

@@ -9,7 +9,11 @@ import (
 
 // The log allocates blocks beyond the end of its newest file, so that answered writes still reach
 // the file when something else has filled the volume. The file's size stays, so no reader sees them.
-// docs/decisions/segments-are-not-recycled.md has the figures.
+//
+// Old files are not recycled, although that would save a third to a half of a small sync. The gain comes from a size that
+// does not change, so after a kill something would follow the last command. Redis and Valkey read to the end of the file:
+// they refuse zeros, and replay old commands over new ones. Writing over an old file would also change a backup that was
+// made with hard links, and the bytes that a slow replica is reading.
 
 const (
 	// preallocation is how many bytes the log allocates ahead. It renews them when half is used, so

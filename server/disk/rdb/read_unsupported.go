@@ -80,6 +80,7 @@ func (r *Reader) unsupportedValue(wireType byte, key []byte, at int64) error {
 	switch wireType {
 	case wireModule, wireModulePreGA:
 		return r.refuseModule("a value of module type %s", key, at, wireType == wireModule)
+	// To skip such keys would lose data without a word, and to keep them without their commands would help nobody.
 	case wireArray:
 		return r.refuse("an array", key, at, r.skipArray)
 	case wirePathHash:

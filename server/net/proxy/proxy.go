@@ -6,6 +6,22 @@
 // user, database and names. Package admit says which requests begin that.
 //
 // The reactor owns a Proxy. It knows no commands, and sees sockets and time through its Host.
+//
+//   - Who is proxied. Clients that were connected, with the next thing that they send; new ones, with their first write,
+//     transaction, script or PUBLISH, since a reader may have come for a replica. MULTI waits during the handover, so that a
+//     pipelined transaction goes there whole. Commands that wait to pop or read for a group (BLPOP, XREADGROUP) keep waiting
+//     there, with their full timeout. At the end their connections are closed without a reply, since workers of Celery and rq
+//     (test/findings/planned-failover-ends-idle-workers.sh) connect again then, but end when they get an error such as Redis
+//     sends.
+//   - Who is not. Clients within a transaction, with subscriptions, watched or tracked keys or replies that are turned off, and
+//     those that wait in XREAD: the new primary could not be told all of it. Their connections are closed, as after any other
+//     change: go-redis would keep a transaction at the old primary
+//     (test/findings/go-redis-transactions-stay-with-an-old-primary.sh) for ever. The connections that pop for a host with
+//     subscriptions are closed too: Celery gives up all its connections when one ends, and would not read a job that was popped
+//     meanwhile. A WAIT that is already waiting gets UNBLOCKED.
+//   - When. Only after a switchover, whose writes wait for the successor for up to 15 s, which a slow API server may need. A
+//     freeze of 2 s ends that wait. What lies in the sockets of a frozen primary that wakes up is refused as before: its
+//     clients have long given up, and may have written something newer elsewhere.
 package proxy
 
 import (

@@ -5,6 +5,10 @@
 // so only those could tell who wait for the replica to speak first.
 //
 // A Reader belongs to the event loop's thread, and its times are those of a monotonic clock. policy.go sizes the batches.
+//
+// The socket's low-water mark does the waiting, and not a sleep before each poll: a sleeper would keep its clients waiting, and
+// Linux delays its acknowledgements while bytes are unread. Batches stay small because a sender may have only ten small
+// segments in flight. The price is that the first WAIT after a minute without one may take 5 ms longer.
 package batching
 
 import "time"

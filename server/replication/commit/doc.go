@@ -9,6 +9,18 @@
 // in as method calls; at the end of each event-loop iteration (a "turn" in exported names), Ready says which
 // replies may leave.
 //
+// # Rules
+//
+//   - A write has a ticket, which never goes back. A full resync raises a floor, below which the verdict is "unknown". That
+//     prevents WAIT confirming a write by an offset of another history.
+//   - One function judges lease, quorum and AOF, and only Ready releases a reply, also during a slow script. That prevents a
+//     path that forgets one of the terms.
+//   - Before a term stops being tracked, the clients that still wait for it are disconnected. That prevents an OK that nobody
+//     can vouch for.
+//   - Replication reports a history change as it makes it, and it enters the same queue as the bytes. That prevents a heading
+//     at the wrong offset.
+//   - One function changes the role, with or without an operator. That prevents a forgotten step.
+//
 // # Terms
 //
 //   - The stream is the replication stream, which goes to the replicas and into the AOF. The node (link.Node)

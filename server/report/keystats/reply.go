@@ -6,7 +6,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/net/resp"
 )
 
-// reply answers KEYSTATS GET, as docs/reference/key-statistics.md describes. Only a complete walk shows its counts.
+// reply answers KEYSTATS GET, as docs/reference/diagnostics.md#statistics-of-keys describes. Only a complete walk shows its counts.
 func (r *request) reply(out *resp.Writer, now int64) {
 	c := r.walk.census
 	switch {

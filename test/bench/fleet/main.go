@@ -3,7 +3,7 @@
 // The operator, kube-apiserver and etcd are the real programs. Nodes are simulated by test/rig/kubelet, and servers by stand-ins
 // (standin.go), except those of the one cluster whose own cost is measured (server.go), and all with -real. Everything
 // runs in a network namespace of its own.
-// docs/reference/benchmarks-fleet.md explains the figures.
+// test/results/fleet.md explains the figures.
 package main
 
 import (

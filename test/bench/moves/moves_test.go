@@ -1,5 +1,5 @@
 // Package moves measures what a move of slots and a failover cost a set of shards, beside the clusters of Valkey and
-// Redis. docs/reference/benchmarks-moves.md has the method.
+// Redis. test/results/moves.md has the method.
 package moves
 
 import (

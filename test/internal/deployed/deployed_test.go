@@ -98,13 +98,13 @@ func TestRepliesAreFlattened(t *testing.T) {
 }
 
 func TestPublishingReplacesOnlyTheSummary(t *testing.T) {
-	docs, samples := t.TempDir(), [][]float64{{1, 1}, {4, 4}}
+	docs, samples := filepath.Join(t.TempDir(), "docs"), [][]float64{{1, 1}, {4, 4}}
 	file := filepath.Join(docs, "benchmarks.md")
 	r := Report{names: []string{"Lockstep", "A & B"}, loads: []loadRow{
 		{workload: workloads[0], cpu: samples, primary: samples, median: samples, bytes: samples, rate: samples},
 		{workload: workloads[len(workloads)-1], cpu: samples, median: [][]float64{nil, nil}, rate: samples}, // a peak has no median
 	}}
-	if err := errors.Join(os.Mkdir(filepath.Join(docs, "reference"), 0o700),
+	if err := errors.Join(os.Mkdir(docs, 0o700), os.MkdirAll(filepath.Join(docs, "..", "test", "results"), 0o700),
 		os.WriteFile(file, []byte("head\n"+summaryBegins+"stale"+summaryEnds+"tail"), 0o600), r.Publish(docs)); err != nil {
 		t.Fatal(err)
 	}

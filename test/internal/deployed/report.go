@@ -54,24 +54,17 @@ func (r *Report) conditions() string {
 		provenance.Describe(), r.Plan.Rounds, r.Plan.Burst, (1+r.Plan.Repeats)*r.Plan.Rounds, load)
 }
 
-// Summary is the ratios, in Markdown.
+// Summary is the ratios of the default setup, and the failovers, in Markdown.
 func (r *Report) Summary() string {
 	var p page
 	p.WriteString(r.conditions())
 	p.WriteString("\nRatios are Lockstep's figure to that of the better peer, with their 95 % confidence interval. Lower is better, except for throughput.\n")
-	for _, s := range Setups {
-		r.summarizeLoads(&p, s)
-	}
+	r.summarizeLoads(&p, Default)
 
 	p.table("**Resident memory** of an instance of the default cluster:", "data", "ratio", "without the backlog")
 	for _, row := range r.memory {
 		lowest := func(of []float64) string { return fmt.Sprintf("%.2f", of[0]/slices.Min(of[1:])) }
 		p.row(row.name, lowest(row.all), lowest(row.withoutBacklog))
-	}
-
-	p.table(fmt.Sprintf("**p99** of the default cluster, at %d requests a second:", fixedRate), "command", "ratio")
-	for _, row := range r.latencies {
-		p.row(row.String(), againstLowest(row.p99).String())
 	}
 
 	p.table("**Failover without kube-proxy**: the median write gap (and its range), and acknowledged writes that were lost:",
@@ -84,6 +77,20 @@ func (r *Report) Summary() string {
 		p.row(cells...)
 	}
 	return p.String()
+}
+
+// furtherRatios adds the ratios that the manual leaves out.
+func (r *Report) furtherRatios(p *page) {
+	p.WriteString("\n## Further ratios\n")
+	for _, s := range Setups {
+		if s != Default {
+			r.summarizeLoads(p, s)
+		}
+	}
+	p.table(fmt.Sprintf("**p99** of the default cluster, at %d requests a second:", fixedRate), "command", "ratio")
+	for _, row := range r.latencies {
+		p.row(row.String(), againstLowest(row.p99).String())
+	}
 }
 
 func (r *Report) summarizeLoads(p *page, setup Setup) {
@@ -134,11 +141,13 @@ func (p *page) figures(format string, of []float64, labels ...string) {
 	p.row(labels...)
 }
 
-// Details is a Markdown page with the figures behind the ratios.
+// Details is a Markdown page with the other ratios, and the figures behind all of them.
 func (r *Report) Details() string {
 	var p page
 	p.WriteString("# Benchmarks of deployed clusters\n\n" + r.conditions() +
-		"\nFigures are means over the rounds, geometric ones for p99. [Ratios, confidence intervals and method](../benchmarks.md).\n")
+		"\nFigures are means over the rounds, geometric ones for p99. " +
+		"[The manual](../../docs/benchmarks.md) has the default cluster's ratios, and the method.\n")
+	r.furtherRatios(&p)
 	for _, m := range slices.Insert(slices.Clone(metrics), 1, primaryCPU) {
 		p.table(fmt.Sprintf("## %s%s, %s", strings.ToUpper(m.name[:1]), m.name[1:], m.unit), append([]string{"setup", "workload"}, r.names...)...)
 		for _, row := range r.loads {
@@ -186,7 +195,8 @@ const (
 	summaryEnds   = "\n<!-- make bench-deployed: end -->\n"
 )
 
-// Publish writes the chart and the details into the directory of the manual, and replaces the summary in its benchmarks.md.
+// Publish writes the chart into the directory of the manual, and replaces the summary in its benchmarks.md.
+// The details go to test/results, beside that directory.
 func (r *Report) Publish(docs string) error {
 	file := filepath.Join(docs, "benchmarks.md")
 	text, err := os.ReadFile(file)
@@ -201,5 +211,5 @@ func (r *Report) Publish(docs string) error {
 	return errors.Join(
 		os.WriteFile(file, []byte(before+summaryBegins+r.Summary()+summaryEnds+after), 0o644),
 		os.WriteFile(filepath.Join(docs, "benchmarks.svg"), []byte(r.chart()), 0o644),
-		os.WriteFile(filepath.Join(docs, "reference", "benchmarks-deployed.md"), []byte(r.Details()), 0o644))
+		os.WriteFile(filepath.Join(docs, "..", "test", "results", "deployed.md"), []byte(r.Details()), 0o644))
 }

@@ -17,7 +17,7 @@ func three(minSync int, change func(primary, first, second *Instance)) State {
 	return s
 }
 
-// The cases are the examples of G17 in docs/guarantees.md.
+// The cases are those of G17 in docs/internals/guarantees.md.
 func TestTheOracleSaysWhatTheManualDoes(t *testing.T) {
 	cutOff := func(a, b, c *Instance) {
 		a.CutFrom, b.CutFrom, c.CutFrom = []string{"b", "c"}, []string{"a"}, []string{"a"}

@@ -1,5 +1,5 @@
-// Package oracle says what a cluster owes in a given state of its world: G17 of docs/guarantees.md, as code. The simulation and the
-// judge on real parts both ask it.
+// Package oracle says what a cluster owes in a given state of its world: G17 of docs/internals/guarantees.md, as code.
+// The simulation and the judge on real parts both ask it.
 //
 // The oracle is written from the manual, imports nothing of the product, and changes only together with the manual. A state in which
 // the product and the oracle disagree is a fault of one of them.

@@ -16,14 +16,14 @@ func Describe() string {
 }
 
 // version is the one that `make build` gives the programs. Changes of the manual do not make the version dirty here,
-// because the benchmarks themselves rewrite the manual's pages.
+// because the benchmarks themselves rewrite the manual's pages and test/results.
 func version() string {
 	described, err := exec.Command("git", "describe", "--tags", "--always").Output()
 	if err != nil {
 		return "of an unknown version"
 	}
 	name := strings.TrimPrefix(strings.TrimSpace(string(described)), "v")
-	outsideTheManual := exec.Command("git", "diff", "--quiet", "HEAD", "--", ":/", ":/!docs", ":/!README.md")
+	outsideTheManual := exec.Command("git", "diff", "--quiet", "HEAD", "--", ":/", ":/!docs", ":/!README.md", ":/!test/results")
 	if outsideTheManual.Run() != nil {
 		return name + "-dirty"
 	}

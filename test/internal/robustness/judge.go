@@ -8,7 +8,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/internal/oracle"
 )
 
-// Rule is one of the six rules. A rule that an honest product cannot keep is changed in docs/guarantees.md first.
+// Rule is one of the six rules. A rule that an honest product cannot keep is changed in docs/internals/guarantees.md first.
 type Rule string
 
 // The rules.

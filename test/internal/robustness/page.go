@@ -13,7 +13,8 @@ const pageIntroduction = `# Outage and loss, for each event in each condition
 <!-- Written by make robustness-page. -->
 
 Each cell is an episode on the [local Kubernetes](../../hack/cluster/README.md): a real cluster is put into a condition,
-struck by an event, and healed. [One judge](../internals/robustness.md) holds all episodes to the [guarantees](../guarantees.md).
+struck by an event, and healed. [One judge](../internal/robustness/README.md) holds all episodes to the
+[guarantees](../../docs/guarantees.md).
 The episodes that imitate a cloud have [a page of their own](cloud-episodes.md).
 
 %s
@@ -36,14 +37,14 @@ const cloudPageIntroduction = `# Outage and loss, for what clouds do
 <!-- Written by make platforms-page. -->
 
 These episodes imitate the clouds' node upgrades, spot notices and slow Services on the
-[local Kubernetes](../../hack/cluster/README.md). None has run on a cloud. [Versions and platforms](../platforms.md) says what to
+[local Kubernetes](../../hack/cluster/README.md). None has run on a cloud. [The manual](../../docs/platforms.md) says what to
 expect and what to set. [The page of the other episodes](robustness.md) explains the cells, and names the other conditions and events.
 
 %s
 `
 
 const provenance = `The figures are of commit %s, from %d episodes that cover %d of the %d pairs. Each episode is a single run,
-and no measurement of the usual case: [failover times](failover-times.md) has those.
+and no measurement of the usual case: [failover times](../../docs/benchmarks.md#failover-times-on-kubernetes) has those.
 The machine had %.0f runnable threads a core in the median, and the outages are shorter on an idle one.
 Episodes that were played twice, because their first play failed on an overloaded machine: %d.`
 

@@ -173,7 +173,7 @@ func Plan(seed uint64, only string) ([]Episode, error) {
 			episodes = cloudEpisodes(seed)
 		}
 		if len(episodes) == 0 {
-			return nil, fmt.Errorf("ONLY=%s matches no episode: robustness.md and cloud-episodes.md in docs/reference list the names", item)
+			return nil, fmt.Errorf("ONLY=%s matches no episode: robustness.md and cloud-episodes.md in test/results list the names", item)
 		}
 		for _, e := range episodes {
 			if !slices.Contains(plan, e) {

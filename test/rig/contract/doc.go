@@ -1,6 +1,6 @@
 // Package contract has the tests that a stand-in of a simulation and its real part must both pass, where the two live in
 // different packages. Each test takes a small interface, which both sides implement in their own test files. A clause
-// states only what the simulated code relies on. docs/internals/stand-ins.md lists all stand-ins.
+// states only what the simulated code relies on. test/rig/contract/README.md lists all stand-ins.
 //
 //	lock.go      the Lease in the API server
 //	election.go  client-go's leader election

@@ -142,7 +142,7 @@ func (w *scriptWriter) script() string {
 
 // Random scripts do the same on both servers. LOCKSTEP_SCRIPT_SEED repeats one,
 // LOCKSTEP_SCRIPT_COUNT runs more of them, from that seed on. Without these the scripts are always the same:
-// about one in 20,000 meets a known difference (docs/decisions/own-lua-machine.md).
+// about one in 20,000 meets a known difference (docs/decisions.md#the-lua-machine-is-our-own).
 func TestRandomScriptsDoTheSameAsInRedis(t *testing.T) {
 	t.Parallel()
 	seed, count := uint64(1), 400

@@ -28,7 +28,7 @@ var worstFirst = []Health{Unavailable, Failing, Slow, Degraded, Unconfirmed, ""}
 
 // Finding is a cause of trouble that the plugin has seen itself.
 type Finding struct {
-	// Cause is a name for programs, which docs/reference/top.md lists.
+	// Cause is a name for programs, which docs/reference/diagnostics.md#the-headline-of-top-and-status lists.
 	Cause  string `json:"cause"`
 	Health Health `json:"health,omitempty"`
 	// Impact is a few words for the headline, and Message is whole sentences that begin with their subject.

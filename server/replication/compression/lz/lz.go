@@ -10,6 +10,10 @@
 //	bytes      the literals
 //	2 or 3     little-endian: twice the distance of the match, plus 1 if there are three bytes
 //	uvarint    added to the length of the match, if its four bits are 15
+//
+// On JSON values of 900 bytes that are flushed one by one, this codec leaves 0.34 of the bytes. S2 and LZ4 leave 0.8, S2 with a
+// dictionary 0.47, and zstd 0.27 in four times the time. From 20 values on, S2 is nearly as good in a third of the time, so
+// large frames use S2.
 package lz
 
 const (
