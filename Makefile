@@ -263,7 +263,7 @@ interop: peer-redis70 peer-valkey81 peer-redis88 ## Replication with the real re
 newest: peers ## Replication and random commands with the newest Redis and Valkey; rewrites their table in docs/compatibility.md
 	for peer in $(NEWEST_PEERS); do hack/get-peer $$peer >/dev/null || echo "$$peer cannot be had here, so it is not tried"; done
 	go test -run '^TestBridge' ./test/interop -args -table $(CURDIR)/docs/compatibility.md
-	go test -run 'Newest|OnRedis8|OnValkey' ./test/server/... ./server/data/command
+	go test -run 'Newest|OnRedis8|OnValkey' ./test/server/... ./server/data/command ./internal/keycopy
 
 ##@ Parts of long runs
 .PHONY: agreement

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 )
 
 var peerName = regexp.MustCompile(`^([a-z]+)(\d)(\d+)$`)
@@ -28,5 +29,11 @@ func Server(name string) (string, error) {
 			return installed.Path, nil
 		}
 	}
+	if slices.Contains(rare, name) {
+		return "", fmt.Errorf("%s is not here: run make newest", name)
+	}
 	return "", fmt.Errorf("%s is not here: `hack/get-peer %s` unpacks it", name, name)
 }
+
+// rare are the servers that few package repositories have yet, so CI does not insist on them.
+var rare = []string{"redis810", "redis812", "valkey92"}
