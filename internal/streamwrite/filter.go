@@ -118,8 +118,29 @@ func (m *Matcher) Match(w Write) (found control.Write, _ bool) {
 var loggedAs = map[string]string{
 	"EXPIRE": "PEXPIREAT", "PEXPIRE": "PEXPIREAT", "EXPIREAT": "PEXPIREAT", "HEXPIRE": "HPEXPIREAT", "HPEXPIRE": "HPEXPIREAT", "HEXPIREAT": "HPEXPIREAT",
 	"SETEX": "SET", "PSETEX": "SET", "GETSET": "SET", "INCRBYFLOAT": "SET", "GETDEL": "DEL", "GETEX": "PEXPIREAT or PERSIST", "SPOP": "SREM",
-	"BLPOP": "LPOP", "BRPOP": "RPOP", "BLMOVE": "LMOVE", "BZPOPMIN": "ZPOPMIN", "BZPOPMAX": "ZPOPMAX", "MIGRATE": "DEL",
-	"EVAL": "the script's writes", "EVALSHA": "the script's writes", "FCALL": "the function's writes",
+	"HPERSIST": "HSET", "BLPOP": "LPOP", "BRPOP": "RPOP", "BLMOVE": "LMOVE", "BZPOPMIN": "ZPOPMIN", "BZPOPMAX": "ZPOPMAX",
+	"MIGRATE": "DEL",
+	"EVAL":    "the script's writes", "EVALSHA": "the script's writes", "FCALL": "the function's writes",
+}
+
+// CheckPatterns warns if all writes that were found concern whole databases, and so name none of the selected keys.
+func (k Keys) CheckPatterns(shown []control.Write, total int64) (warnings []string) {
+	namesAKey := slices.ContainsFunc(shown, func(w control.Write) bool { return len(w.Keys) > 0 })
+	if namesAKey || total == 0 || total > int64(len(shown)) {
+		return nil
+	}
+	for _, pattern := range k.Patterns {
+		if pattern == "*" {
+			continue
+		}
+		text := fmt.Sprintf("no write of this period names a key that matches %.200s", printable([]byte(pattern)))
+		if strings.Contains(pattern, "[") && !strings.Contains(pattern, `\`) {
+			literal := strings.NewReplacer("[", `\[`, "]", `\]`).Replace(pattern)
+			text += fmt.Sprintf("; if the brackets are a part of the name, give --%s '%.200s'", control.FlagMatch, literal)
+		}
+		warnings = append(warnings, text)
+	}
+	return warnings
 }
 
 // CheckCommands says which of the filter's commands could not match. That is an error if nothing else has matched. It takes

@@ -10,7 +10,7 @@ import (
 // make it refuse the whole transaction that contains it, and log an error for each one outside a
 // transaction.
 
-// Newer reports whether an effect is such a command.
+// Newer reports whether an effect is such a command. No command leaves HPERSIST, but stored AOFs and archives have it.
 func Newer(effect [][]byte) bool {
 	switch string(effect[0]) { // it runs for every write, and only constants are compared without a copy
 	case "HPEXPIREAT", "HPERSIST", "XCFGSET", "XIDMPRECORD", "XNACK":

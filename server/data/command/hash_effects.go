@@ -1,7 +1,20 @@
 package command
 
-// Replicas get the expiry times of fields only in HPEXPIREAT and HPERSIST. A server that does not
-// know such times can ignore these two commands without harm; see effects_newer.go.
+import "github.com/lockstep-db/lockstep/server/data/store"
+
+// Replicas get the expiry times of fields only in HPEXPIREAT. A server that does not
+// know such times can ignore that command without harm; see effects_newer.go.
+
+// tellPersisted makes HSET the effect of fields that have lost their TTL. HPERSIST would not do: a Redis that applies
+// it after the old time, from an AOF or as a late replica, takes the field for expired. HSET keeps it on every server.
+func (c *Call) tellPersisted(key []byte, h store.HashView, fields [][]byte) {
+	c.rewriteLong(2*len(fields), []byte("HSET"), key)
+	var digits [32]byte
+	for _, field := range fields {
+		value, _ := h.Get(field, digits[:0])
+		c.rewriteNext(field, c.keep(value))
+	}
+}
 
 // timesEffect is an effect on a hash, followed by the expiry times of its fields.
 type timesEffect struct {

@@ -137,7 +137,7 @@ func (c *Call) fieldsTimed(w *store.HashEdit, key []byte, fields [][]byte, when 
 	switch {
 	case len(fields) == 0:
 	case when == 0:
-		c.Rewrite(c.concat([][]byte{hpersistCommand, key, fieldsOption, c.spell(int64(len(fields)))}, fields)...)
+		c.tellPersisted(key, w.Hash(), fields)
 		c.modifiedFields("hpersist", key, fields, 1)
 	case c.past(when):
 		c.fieldsDeleted(w, key, fields)
