@@ -2,7 +2,7 @@ package command
 
 const notIn7 = "7.0 lacks it"
 
-// The replies follow the documentation of Redis 8.10, Redis 8.12 and Valkey 9.2. The effects are what Redis 7.0 knows.
+// The replies are those of Redis 8.12 and Valkey 9.2. The effects are what Redis 7.0 knows.
 var newestScripts = []script{
 	{"LMOVEM pushes one by one", []string{
 		`RPUSH s a b c d = 4`, `RPUSH d x = 1`, `LMOVEM s d LEFT LEFT COUNT 2 OBO = ["b" "a"]`,
@@ -29,15 +29,17 @@ var newestScripts = []script{
 		`ZADD s 1 a 2.5 b inf c = 3`, `ZADD d 9 b = 1`, `ZMOVE s d MAX COUNT 2 = [["c" "inf"] ["b" "2.5"]]`,
 	}, []string{"MULTI", "0: ZREM s c b", "0: ZADD d +Inf c 2.5 b", "EXEC"}, notIn7},
 	{"ZMOVE selects", []string{
-		`ZADD s 1 a 2 b 3 c 4 d 5 e 6 f = 6`, `ZMOVE s s MIN = (nil)`, `ZMOVE s d MIN COUNT 0 = (nil)`, `ZMOVE s d BYSCORE 7 9 = (nil)`,
+		`ZADD s 1 a 2 b 3 c 4 d 5 e 6 f = 6`, `ZMOVE s s MIN = (nil)`, `ZMOVE s d BYSCORE 7 9 = (nil)`,
+		`ZMOVE s d MIN COUNT 0 = ERR count should be greater than 0`, `BZMOVE s d MIN 0 COUNT 0 = ERR count should be greater than 0`,
 		`EXISTS d = 0`, `ZMOVE s d BYSCORE (1 4 COUNT 1 = [["b" "2"]]`, `ZMOVE s d BYSCORE (1 4 = [["c" "3"] ["d" "4"]]`,
 		`ZMOVE s d MIN = [["a" "1"]]`, `BZMOVE s d MAX 0 COUNT 5 = [["f" "6"] ["e" "5"]]`, `EXISTS s = 0`, `ZCARD d = 6`,
-		`ZMOVE d s BYSCORE 1 = ERR syntax error`, `ZMOVE d s MIN COUNT -1 = ERR value is out of range, must be positive`,
+		`ZMOVE d s BYSCORE 1 = ERR syntax error`, `ZMOVE d s MIN COUNT -1 = ERR count should be greater than 0`,
 	}, nil, notIn7},
 	{"ZMOVEMEMBER tests the destination", []string{
 		`ZADD s 1 a 2 b 3 NX = 3`, `ZMOVEMEMBER s d XX MEMBERS 1 a = (nil)`, `ZADD d 9 a = 1`,
 		`ZMOVEMEMBER s d NX MEMBERS 4 a NX none NX = [["NX" "3"]]`, `ZMOVEMEMBER s d MEMBERS 2 b a XX = [["a" "1"]]`,
-		`ZMOVEMEMBER s d MEMBERS 2 b = ERR num-members should be greater than 0, and match the number of members`,
+		"ZMOVEMEMBER s d MEMBERS 2 b = ERR The `num-members` parameter must match the number of arguments",
+		`ZMOVEMEMBER s d NX NX MEMBERS 1 b = ERR syntax error`,
 		`ZMOVEMEMBER s d NX MEMBERS 1 b XX = ERR XX and NX options at the same time are not compatible`,
 		`ZRANGE d 0 -1 WITHSCORES = ["a" "1" "NX" "3"]`, `ZRANGE s 0 -1 = ["b"]`,
 	}, nil, notIn7},

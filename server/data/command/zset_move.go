@@ -15,7 +15,12 @@ var (
 	zremCommand = []byte("ZREM")
 )
 
-const errMemberCount ReplyError = "ERR num-members should be greater than 0, and match the number of members"
+const (
+	errMoveCount     ReplyError = "ERR count should be greater than 0"
+	errMemberCount   ReplyError = "ERR Number of members must be a positive integer"
+	errFewMembers    ReplyError = "ERR The `num-members` parameter must match the number of arguments"
+	errMembersMissed ReplyError = "ERR Mandatory argument MEMBERS is missing"
+)
 
 func sortedSetMovers() []*Spec {
 	keys := []KeySpec{KeyAt(1, 0, 1, KeyRW|KeyAccess|KeyDelete), KeyAt(2, 0, 1, KeyRW|KeyUpdate)}
@@ -38,8 +43,12 @@ func sortedSetMovers() []*Spec {
 	}
 }
 
-// selection adds the members of source that are to move. destination is nil if there is none.
-type selection func(source store.SortedSetView, destination *store.SortedSetView, moved *scored)
+// selection says which members move.
+type selection struct {
+	event string // of the source
+	// add adds the members of source that are to move. destination is nil if there is none.
+	add func(source store.SortedSetView, destination *store.SortedSetView, moved *scored)
+}
 
 // moveCountArg reads an optional COUNT, which begins at an index and ends the command.
 func (c *Call) moveCountArg(at int, otherwise int64) (count int64, ok bool) {
@@ -50,13 +59,17 @@ func (c *Call) moveCountArg(at int, otherwise int64) (count int64, ok bool) {
 		c.Fail(ErrSyntax)
 		return 0, false
 	}
-	return c.rangeArg(at+1, 0, math.MaxInt64, errNotPositive)
+	return c.rangeArg(at+1, 1, math.MaxInt64, errMoveCount)
 }
 
 func selectExtreme(lowest bool, count int64) selection {
-	return func(source store.SortedSetView, _ *store.SortedSetView, moved *scored) {
-		moved.addRange(source, popRank(source, !lowest), int(min(count, int64(source.Len()))), !lowest)
+	event := "zpopmax"
+	if lowest {
+		event = "zpopmin"
 	}
+	return selection{event, func(source store.SortedSetView, _ *store.SortedSetView, moved *scored) {
+		moved.addRange(source, popRank(source, !lowest), int(min(count, int64(source.Len()))), !lowest)
+	}}
 }
 
 func (r *scored) addRange(s store.SortedSetView, rank, n int, down bool) {
@@ -80,20 +93,20 @@ func parseZMove(c *Call) (selected selection, ok bool) {
 	if len(c.Args) < 6 || !equalFold(c.Args[3], "BYSCORE") {
 		lowest, ok := c.extremeArg(3)
 		if !ok {
-			return nil, false
+			return selected, false
 		}
 		count, ok := c.moveCountArg(4, 1)
 		return selectExtreme(lowest, count), ok
 	}
 	lower, upper, ok := c.parseScoreRange(c.Args[4], c.Args[5])
 	if !ok {
-		return nil, false
+		return selected, false
 	}
 	count, ok := c.moveCountArg(6, math.MaxInt64)
-	return func(source store.SortedSetView, _ *store.SortedSetView, moved *scored) {
+	return selection{"zrem", func(source store.SortedSetView, _ *store.SortedSetView, moved *scored) {
 		rank, n := source.ScoreRange(lower, upper)
 		moved.addRange(source, rank, int(min(count, int64(n))), false)
-	}, ok
+	}}, ok
 }
 
 func runBZMove(c *Call) {
@@ -108,7 +121,7 @@ func runBZMove(c *Call) {
 	count, ok := c.moveCountArg(5, 1)
 	switch {
 	case !ok, c.moveMembers(selectExtreme(lowest, count)):
-	case count == 0, bytes.Equal(c.Args[1], c.Args[2]): // no member could ever move
+	case bytes.Equal(c.Args[1], c.Args[2]): // no member could ever move
 		c.Out.NullArray()
 	default:
 		c.waitForMembers(c.Args[1:2], deadline)
@@ -123,13 +136,17 @@ type zmoveMemberOptions struct {
 func parseZMoveMember(c *Call) (o zmoveMemberOptions, ok bool) {
 	for i := 3; i < len(c.Args); i++ {
 		switch arg := c.Args[i]; {
-		case equalFold(arg, "NX"):
+		case equalFold(arg, "NX") && !o.ifMissing:
 			o.ifMissing = true
-		case equalFold(arg, "XX"):
+		case equalFold(arg, "XX") && !o.ifExists:
 			o.ifExists = true
 		case equalFold(arg, "MEMBERS") && o.members == nil && i+1 < len(c.Args):
-			n, ok := c.rangeArg(i+1, 1, int64(len(c.Args)-i-2), errMemberCount)
+			n, ok := c.rangeArg(i+1, 1, math.MaxInt64, errMemberCount)
 			if !ok {
+				return o, false
+			}
+			if n > int64(len(c.Args)-i-2) {
+				c.Fail(errFewMembers)
 				return o, false
 			}
 			o.members = c.Args[i+2:][:n]
@@ -140,10 +157,10 @@ func parseZMoveMember(c *Call) (o zmoveMemberOptions, ok bool) {
 		}
 	}
 	switch {
+	case o.members == nil:
+		c.Fail(errMembersMissed)
 	case o.ifMissing && o.ifExists:
 		c.Fail(errAddXXNX)
-	case o.members == nil:
-		c.Fail(ErrSyntax)
 	default:
 		return o, true
 	}
@@ -170,7 +187,7 @@ func (o zmoveMemberOptions) selectMembers(source store.SortedSetView, destinatio
 }
 
 func runZMoveMember(c *Call) {
-	if o, ok := parseZMoveMember(c); ok && !c.moveMembers(o.selectMembers) {
+	if o, ok := parseZMoveMember(c); ok && !c.moveMembers(selection{"zrem", o.selectMembers}) {
 		c.Out.NullArray()
 	}
 }
@@ -193,7 +210,7 @@ func (c *Call) moveMembers(selected selection) (replied bool) {
 			destination = new(target.SortedSet())
 		}
 		source, _ := c.DB.Find(from) // the second look-up may have moved the entry
-		selected(source.SortedSet(), destination, &moved)
+		selected.add(source.SortedSet(), destination, &moved)
 	}
 	if moved.len() == 0 {
 		c.Out.NullArray()
@@ -213,7 +230,7 @@ func (c *Call) moveMembers(selected selection) (replied bool) {
 	if !exists {
 		c.created(to)
 	}
-	c.removedFrom(EventSortedSet, "zrem", from, moved.len(), gone)
+	c.removedFrom(EventSortedSet, selected.event, from, moved.len(), gone)
 	c.modified(EventSortedSet, "zadd", to)
 	c.ready(to)
 	return true
