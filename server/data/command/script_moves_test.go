@@ -47,6 +47,11 @@ var newestScripts = []script{
 		`RPUSH k old = 1`, `MOVE k 3 REPLACE = 1`, `MOVE k 3 REPLACE = 0`, `SET k new = OK`, `MOVE k 3 = 0`,
 		`MOVE k 3 KEEP = ERR syntax error`, `MOVE k 3 REPLACE = 1`,
 	}, []string{"MULTI", "3: DEL k", "0: MOVE k 3", "EXEC"}, notIn7},
+	{"XSETID lowers what a group has read", []string{
+		`XADD x 1-0 a b = "1-0"`, `XADD x 2-0 a b = "2-0"`, `XADD x 3-0 a b = "3-0"`, `XGROUP CREATE x g 3-0 ENTRIESREAD 3 = OK`,
+		`XTRIM x MAXLEN 1 = 2`, `XSETID x 3-0 ENTRIESADDED 1 = OK`,
+		`XINFO GROUPS x = [["name" "g" "consumers" 0 "pending" 0 "last-delivered-id" "3-0" "entries-read" 1 "lag" 0]]`,
+	}, nil, "7.0 keeps the count"},
 	{"INCREX under a condition", []string{
 		`INCREX n XX = [0 0]`, `EXISTS n = 0`, `INCREX n NX BYINT 5 = [5 5]`, `INCREX n NX EX 9 = [5 0]`, `TTL n = -1`,
 		`INCREX n NX BYFLOAT 0.5 = ["5" "0"]`, `INCREX n NX XX = ERR syntax error`, `INCREX n XX = [6 1]`,

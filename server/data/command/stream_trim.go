@@ -135,6 +135,7 @@ func runXSetID(c *Call) {
 	s.LastID = opts.id
 	if opts.added != -1 {
 		s.Added = opts.added
+		s.LimitReads()
 	}
 	if !opts.maxDeleted.IsZero() {
 		s.MaxDeletedID = opts.maxDeleted

@@ -191,6 +191,7 @@ func (l *Loader) addStream(v *rdb.Value) error {
 		return nil
 	}
 	l.stream = streamLoader{}
+	s.LimitReads()
 	for _, g := range s.Groups() {
 		if !g.Loaded() {
 			return fmt.Errorf("group %.40q: %w", g.Name(), ErrOwner)

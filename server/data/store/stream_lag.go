@@ -66,3 +66,10 @@ func (s *Stream) readUpTo(id StreamID) int64 {
 	}
 	return UnknownRead
 }
+
+// LimitReads lowers what groups have read to what was ever added. Redis 8.12 does not load a stream with more.
+func (s *Stream) LimitReads() {
+	for _, g := range s.Groups() {
+		g.Read = max(min(g.Read, s.Added), UnknownRead)
+	}
+}
