@@ -104,7 +104,7 @@ var newerStringTemplates = lines(`
 SET k ~x
 SET k ~x
 SET k ~x [IFEQ|IFNE] ~x
-SET k ~x [IFEQ|IFNE|ifeq] ~x [|GET] [|EX t|PXAT M|KEEPTTL] [|||NX|XX|IFEQ ~x|zz|EX 0]
+SET k ~x [IFEQ|IFNE|ifeq] ~x [|GET] [|EX t|PXAT M|KEEPTTL] [|||IFEQ ~x|zz|EX 0]
 SET k ~x [IFDEQ|IFDNE] ~digest [|EX t|KEEPTTL]
 SET k ~x [|NX|XX] [IFEQ|IFDNE] [|~digest]
 GET k

@@ -210,10 +210,16 @@ func restoreExpiry(c *Call, o restoreOptions) (at int64, ok bool) {
 		return 0, false
 	}
 	if at != 0 && !o.absolute {
-		at = max(at+c.Now, 1) // a sum that overflows is in the past, as in Redis; replicas refuse a negative one
+		if at > math.MaxInt64-c.Now {
+			c.Fail(errRestoreExpiry)
+			return 0, false
+		}
+		at += c.Now
 	}
 	return at, true
 }
+
+const errRestoreExpiry ReplyError = "ERR invalid expire time in 'restore' command"
 
 // parsePayload reads what DUMP wrote, here or on another server, or answers with
 // an error.

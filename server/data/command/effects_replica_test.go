@@ -57,11 +57,9 @@ func TestANameThatAProducerUsesAgainIsForgottenLast(t *testing.T) {
 		`XADD s IDMP p a * f v = "1700000000000-0"`)
 }
 
-func TestReplicasAcceptAnImportedRESTOREWhoseTimeOverflows(t *testing.T) {
-	primary, replica := newPair(t)
-	primary.call.Expiry, primary.call.Importing = ExpireHide, true
-	primary.do(append(words(t, "RESTORE k 9223372036854775807"), []byte("\x00\xc0\x0c\x0a\x00<*\xf8Q\\\x04\xbc\xd5"))...)
-	replica.play(t, "PEXPIRETIME k = 1")
+func TestAReplicaTakesBothKindsOfConditionFromAnOlderRedis(t *testing.T) {
+	_, replica := newPair(t)
+	replica.play(t, "SET k a = OK", "SET k b IFEQ a XX = OK", `GET k = "b"`)
 }
 
 // Redis sends ACKED as it is, and does not count what it trims as deleted.

@@ -55,9 +55,9 @@ func parseExpiry(c *Call, from int, user expiryUser) (o setOptions, ok bool) {
 			o.unit, o.when = unit, c.Args[i]
 		case user == forGetEX && equalFold(arg, "PERSIST") && o.unit == noExpiry:
 			o.persist = true
-		case user != forGetEX && equalFold(arg, "NX") && !o.xx:
+		case user != forGetEX && equalFold(arg, "NX") && !o.xx && o.mayAskExistence(c):
 			o.nx = true
-		case user != forGetEX && equalFold(arg, "XX") && !o.nx:
+		case user != forGetEX && equalFold(arg, "XX") && !o.nx && o.mayAskExistence(c):
 			o.xx = true
 		case user == forSet && more && valueConditionWord(arg) != "" && o.mayCompare(valueConditionWord(arg)):
 			i++
@@ -75,11 +75,14 @@ func parseExpiry(c *Call, from int, user expiryUser) (o setOptions, ok bool) {
 }
 
 // mayCompare reports whether a condition on the value may follow the options before it. It may
-// not follow another such condition, nor NX or XX. But these two may follow it, as in Redis, and
-// then both have to hold.
+// not follow another such condition, nor NX or XX.
 func (o *setOptions) mayCompare(word string) bool {
 	return !o.nx && !o.xx && (o.condition.word == "" || o.condition.word == word)
 }
+
+// mayAskExistence reports whether NX or XX may follow the options before it. Redis 8.4 to 8.8 take them behind a
+// condition on the value, and replicate that; then both have to hold.
+func (o *setOptions) mayAskExistence(c *Call) bool { return o.condition.word == "" || c.FromPrimary }
 
 func expiryUnitOf(arg []byte) expiryUnit {
 	switch {

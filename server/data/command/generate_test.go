@@ -150,6 +150,9 @@ func (g *generator) longTimes(args [][]byte) [][]byte {
 		if i > 2 && slices.Contains([]string{"SET", "GETEX", "HSETEX", "HGETEX", "INCREX"}, name) {
 			relative = equalFold(args[i-1], "EX") || equalFold(args[i-1], "PX")
 		}
+		if n, _ := parseInt(args[i]); relative && name == "RESTORE" && n > 9e18 {
+			args[i] = []byte("-1") // older servers let the sum overflow, and delete the key
+		}
 		limit := int64(1000000)
 		if name == "EXPIRE" || name == "PEXPIRE" { // compare times
 			limit = 1e18

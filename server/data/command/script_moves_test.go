@@ -52,6 +52,12 @@ var newestScripts = []script{
 		`XTRIM x MAXLEN 1 = 2`, `XSETID x 3-0 ENTRIESADDED 1 = OK`,
 		`XINFO GROUPS x = [["name" "g" "consumers" 0 "pending" 0 "last-delivered-id" "3-0" "entries-read" 1 "lag" 0]]`,
 	}, nil, "7.0 keeps the count"},
+	{"RESTORE refuses a TTL that overflows, and keeps the key", []string{
+		`SET k v = OK`, `RESTORE k 9223372036854775807 any REPLACE = ERR invalid expire time in 'restore' command`, `GET k = "v"`,
+	}, nil, "7.0 deletes the key"},
+	{"SET takes one kind of condition", []string{
+		`SET k a = OK`, `SET k v IFEQ a XX = ERR syntax error`, `SET k v IFNE b NX = ERR syntax error`, `GET k = "a"`,
+	}, nil, notIn7},
 	{"INCREX under a condition", []string{
 		`INCREX n XX = [0 0]`, `EXISTS n = 0`, `INCREX n NX BYINT 5 = [5 5]`, `INCREX n NX EX 9 = [5 0]`, `TTL n = -1`,
 		`INCREX n NX BYFLOAT 0.5 = ["5" "0"]`, `INCREX n NX XX = ERR syntax error`, `INCREX n XX = [6 1]`,

@@ -17,10 +17,10 @@ var valkeyScripts = []script{
 	{"SET IFEQ with a time", []string{"SET k a = OK", "SET k b IFEQ a EX 100 = OK"}, []string{"0: SET k b PXAT @100000"}, valkey8},
 	{"SET IFEQ that keeps the time", []string{"SET k a EX 100 = OK", "SET k b IFEQ a KEEPTTL = OK"}, []string{"0: SET k b KEEPTTL"}, valkey8},
 	{"SET IFEQ of a list", []string{"RPUSH k a = 1", "SET k b IFEQ a = " + string(ErrWrongType), "SET k b IFEQ a GET = " + string(ErrWrongType)}, nil, valkey8},
-	{"SET IFEQ excludes conditions before it, and takes those behind it as well", []string{"SET k v XX IFEQ a = ERR syntax error", "SET k v IFEQ = ERR syntax error", "SET k v IFEQ a IFNE b = ERR syntax error",
-		"GETEX k IFEQ a = ERR syntax error", "SET k a = OK", "SET k b IFEQ a NX = (nil)", "SET k b IFEQ a XX = OK"}, []string{"0: SET k b"}, valkey8},
+	{"SET IFEQ excludes other conditions", []string{
+		"SET k v XX IFEQ a = ERR syntax error", "SET k v IFEQ = ERR syntax error", "SET k v IFEQ a IFNE b = ERR syntax error",
+		"GETEX k IFEQ a = ERR syntax error", "SET k a = OK", "SET k b IFEQ a = OK"}, []string{"0: SET k b"}, valkey8},
 	{"SET GET answers once when the digest is none", []string{"SET k a = OK", "SET k b GET IFDEQ zz = ERR must be exactly 16 hexadecimal characters", `GET k = "a"`}, nil, valkey8},
-	{"SET IFNE NX looks at no value that is there", []string{"RPUSH k a = 1", "SET k b IFNE a NX = (nil)"}, nil, valkey8},
 	{"SET IFDEQ replaces what was hashed", []string{"SET k abc = OK", `DIGEST k = "78af5f94892f3950"`, "SET k b IFDNE 78AF5F94892F3950 = (nil)", "SET k b IFDEQ 78AF5F94892F3950 = OK"}, []string{"0: SET k b"}, valkey8},
 	{"DELEX and DELIFEQ reach old replicas as DEL", []string{"SET k a = OK", "DELIFEQ k b = 0", "DELEX k IFEQ a = 1"}, []string{"0: DEL k"}, valkey8},
 	{"MSETEX reaches old replicas as SETs", []string{"MSETEX 2 a 1 b 2 EX 5 NX = 1"}, []string{"MULTI", "0: SET a 1 PXAT @5000", "0: SET b 2 PXAT @5000", "EXEC"}, valkey8},
