@@ -62,6 +62,15 @@ func TestAReplicaTakesBothKindsOfConditionFromAnOlderRedis(t *testing.T) {
 	replica.play(t, "SET k a = OK", "SET k b IFEQ a XX = OK", `GET k = "b"`)
 }
 
+// Valkey's AOF without a preamble has such a claim for each pending entry.
+func TestAPrimaryCanMakeADeletedEntryPending(t *testing.T) {
+	const claim = "XCLAIM jobs g ann 0 1-0 TIME 5 RETRYCOUNT 1 JUSTID FORCE"
+	primary, replica := newPair(t)
+	primary.play(t, `XADD jobs 2-0 a c = "2-0"`, "XGROUP CREATE jobs g 2-0 = OK", claim+" = []")
+	replica.play(t, claim+` = ["1-0"]`, `XPENDING jobs g = [1 "1-0" "1-0" [["ann" "1"]]]`)
+	replica.play(t, claim+" = []", "XPENDING jobs g - + 9 = []") // the same words tell that a claim has dropped the entry
+}
+
 // Redis sends ACKED as it is, and does not count what it trims as deleted.
 func TestAReplicaAcceptsXSETIDAfterItsPrimaryHasTrimmedWithACKED(t *testing.T) {
 	for _, trim := range []string{"XTRIM s MAXLEN 0 ACKED = 2", `XADD s ACKED MAXLEN 0 7-1 f v = "7-1"`} {

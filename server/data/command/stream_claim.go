@@ -141,7 +141,9 @@ func runXClaim(c *Call) {
 	mark, n := c.Out.Mark(), 0
 	for i, id := range opts.ids {
 		d := g.Delivery(id)
-		if !cl.entry.Seek(id) {
+		// An AOF without a preamble recreates pending entries in this way, also those that were deleted from the stream.
+		recreates := d == nil && opts.force && opts.justID && c.FromPrimary
+		if !cl.entry.Seek(id) && !recreates {
 			if d != nil {
 				cl.drop(id, c.Args[5+i], d)
 			}
