@@ -49,6 +49,7 @@ type UnsupportedTypeError struct {
 	Pos  int64  // byte position of the type, from 0
 
 	format format // of the data; zero: not known
+	remedy string // for what belongs to no key; empty: remove it
 }
 
 func (e *UnsupportedTypeError) Error() string {
@@ -61,8 +62,8 @@ func (e *UnsupportedTypeError) Error() string {
 		upgrade = "; a later version of Lockstep may read it"
 	}
 	if e.Key == nil {
-		return fmt.Sprintf("rdb: %s: there is %s, which this server cannot store; remove it where the data comes from%s",
-			where, e.What, upgrade)
+		return fmt.Sprintf("rdb: %s: there is %s, which this server cannot store; %s%s",
+			where, e.What, cmp.Or(e.remedy, "remove it where the data comes from"), upgrade)
 	}
 	return fmt.Sprintf("rdb: %s: key %.100q holds %s, which this server cannot store; "+
 		"delete the key where the data comes from, or move it elsewhere%s", where, e.Key, e.What, upgrade)

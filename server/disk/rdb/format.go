@@ -136,7 +136,7 @@ var wireTypes = [...]struct {
 	wireHashOwnListed: {"hash", TypeHash}, wireHashSharedListed: {"hash", TypeHash},
 	wireBitmap: {"bitmap", TypeString},
 	wireArray:  {"array", 0}, wirePathHash: {"path hash", 0}, wireLimiter: {"rate limiter", 0},
-	wireSetTimedPacked: {"set", 0}, wireSetTimed: {"set", 0},
+	wireSetTimedPacked: {"set", TypeSet}, wireSetTimed: {"set", 0},
 }
 
 // knownWireType reports whether there is such a type. From 22 on the numbers mean one thing

@@ -150,7 +150,7 @@ func TestOnlyAnUnknownVersionWarnsAndNeedsAChecksum(t *testing.T) {
 // unsupportedEntries are whole, so that a listing can read past them.
 var unsupportedEntries = []struct{ header, entry, says string }{
 	{"REDIS0014", "\x1c\x03key\x03\x01\x05\x00\x00\x01a\x01\x01" + someTime + "\x02\x02" + someTime, "an array"},
-	{"REDIS0017", "\x22\x03key" + someTime + packOf("m", "0"), "a set whose members have TTLs"},
+	{"REDIS0017", "\x22\x03key" + someTime + packOf("m", "9"), "a set whose members have TTLs"},
 	{"REDIS0017", "\x23\x03key" + someTime + "\x02\x01\x01a\x00\x01b", "a set whose members have TTLs"},
 	{"REDIS0017", "\x24\x03key" + longLen(1<<63), "a GCRA rate limiter"},
 	{"REDIS0015", "\x21\x03key\x05", "a GCRA rate limiter"},
@@ -188,7 +188,7 @@ func TestNewestFilesAreRefused(t *testing.T) {
 		{"REDIS0023", plainKey + "\x2a\x03new\x01v", `format REDIS version 23, byte 14: key "new" holds a value of the unknown type 42`},
 		{"REDIS0023", plainKey + "\xe0\x01", `the unknown opcode 224 behind key "k"`},
 		{"VALKEY081", "\x1e\x01k" + packOf("7"), `key "k" holds a value of the unknown type 30`},
-		{"VALKEY081", personTemplate, "a command within a forkless full sync"},
+		{"VALKEY081", personTemplate, "forkless full sync, which this server cannot store; run SAVE on the Valkey replica"},
 		{"VALKEY081", "\xf1" + plainKey, "the unknown opcode 241"},
 		{"VALKEY080", "\xf3\x01a", "a slot migration in progress"},
 		{"REDIS0017", "\x17\x01k\x00", "the unknown type 23"},
@@ -380,4 +380,15 @@ func FuzzRoaring(f *testing.F) {
 			}
 		})
 	})
+}
+
+func TestASetLoadsOnceItsLastTTLIsGone(t *testing.T) {
+	const head = "\x22\x01k\x00\x00\x00\x00\x00\x00\x00\x00"
+	rec, err := NewReader(bytes.NewReader(fileOf("REDIS0017", head+packOf("ann", "0", "7", "0")))).Next()
+	if v := rec.Value; err != nil || v.Type != TypeSet || v.Count != 2 || string(v.Data) != "\x03ann\x017" {
+		t.Errorf("read %+v, %v", v, err)
+	}
+	if _, _, err := lastRecord(fileOf("REDIS0017", head+packOf("ann", "0", "bob", "99"))); !strings.Contains(fmt.Sprint(err), timedSet) {
+		t.Errorf("with a TTL: %v", err)
+	}
 }

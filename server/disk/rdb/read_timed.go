@@ -89,3 +89,33 @@ func (r *Reader) triples() (v Value, err error) {
 	}
 	return Value{Type: TypeHash, Form: FormTimed, Count: int64(n / 3), Data: r.value}, nil
 }
+
+// formerlyTimedSet reads a listpack of members and times, and refuses it if a member has a TTL. Redis keeps a small
+// set in that form after its last TTL is gone; a large one it writes as an ordinary set then.
+func (r *Reader) formerlyTimedSet(key []byte, at int64) (v Value, err error) {
+	if _, err = r.time(); err != nil {
+		return v, err
+	}
+	pos := r.src.pos()
+	if r.blob, err = r.str(recycled(r.blob), "a listpack"); err != nil {
+		return v, err
+	}
+	if r.blob, err = listpack.Adopt(r.blob); err != nil {
+		return v, r.inBlob(err, "set", pos)
+	}
+	n := listpack.Len(r.blob)
+	if n%2 != 0 {
+		return v, r.inBlob(fmt.Errorf("%d elements do not make members and times", n), "set", pos)
+	}
+	r.value = recycled(r.value)
+	var scratch [maxIntLen]byte
+	for member := listpack.First(r.blob); member != 0; {
+		r.value = appendElement(r.value, listpack.Get(r.blob, member, scratch[:0]))
+		expiry := listpack.Next(r.blob, member)
+		if time, isInt := listpack.Int(r.blob, expiry); !isInt || time != 0 {
+			return v, r.refuse(timedSet, key, at, func() error { return nil })
+		}
+		member = listpack.Next(r.blob, expiry)
+	}
+	return Value{Type: TypeSet, Form: FormElements, Count: int64(n / 2), Data: r.value}, nil
+}

@@ -63,7 +63,9 @@ func (r *Reader) familyOpcode(op byte, at int64) error {
 	case r.format.valkey && op == opSlotImport:
 		return r.unsupported("a slot migration in progress", nil, at)
 	case r.format.valkey && op == opInlineCommand:
-		return r.unsupported("a command within a forkless full sync", nil, at)
+		refusal := r.unsupported("a command within a forkless full sync", nil, at)
+		refusal.remedy = "run SAVE on the Valkey replica that has written this file, and take the new file"
+		return refusal
 	case !r.format.valkey && op == opNoEvict && r.format.recent():
 		r.ahead.unsupported = "a value that BLESS protects from eviction (BLESS CLEAR ends that)"
 		return nil
@@ -74,9 +76,10 @@ func (r *Reader) familyOpcode(op byte, at int64) error {
 	return r.unknown(op, at, true)
 }
 
+const timedSet = "a set whose members have TTLs"
+
 // unsupportedValue refuses a value of a type that has a name, but no Type.
 func (r *Reader) unsupportedValue(wireType byte, key []byte, at int64) error {
-	const timedSet = "a set whose members have TTLs"
 	switch wireType {
 	case wireModule, wireModulePreGA:
 		return r.refuseModule("a value of module type %s", key, at, wireType == wireModule)
@@ -85,8 +88,6 @@ func (r *Reader) unsupportedValue(wireType byte, key []byte, at int64) error {
 		return r.refuse("an array", key, at, r.skipArray)
 	case wirePathHash:
 		return r.refuse("a path hash", key, at, r.skipPathHash)
-	case wireSetTimedPacked:
-		return r.refuse(timedSet, key, at, func() error { return steps(r.skipWord, r.skipString) })
 	case wireSetTimed:
 		return r.refuse(timedSet, key, at, func() error { return steps(r.skipWord, r.counted(r.skipLength, r.skipString)) })
 	}

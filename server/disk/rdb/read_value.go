@@ -51,8 +51,10 @@ func (r *Reader) body(wireType byte, key []byte, at int64) (Value, error) {
 	switch wireType {
 	case wireString:
 		return r.stringValue()
-	case wireModule, wireModulePreGA, wireArray, wirePathHash, wireSetTimedPacked, wireSetTimed, wireLimiter:
+	case wireModule, wireModulePreGA, wireArray, wirePathHash, wireSetTimed, wireLimiter:
 		return Value{}, r.unsupportedValue(wireType, key, at)
+	case wireSetTimedPacked:
+		return r.formerlyTimedSet(key, at)
 	case wireBitmap:
 		if r.format.version < bitmapsVersion {
 			return Value{}, r.unsupportedValue(wireLimiter, key, at)
