@@ -58,6 +58,9 @@ var newestScripts = []script{
 	{"SET takes one kind of condition", []string{
 		`SET k a = OK`, `SET k v IFEQ a XX = ERR syntax error`, `SET k v IFNE b NX = ERR syntax error`, `GET k = "a"`,
 	}, nil, notIn7},
+	{"replicas get a score on which servers disagree", []string{
+		`ZADD p 5 a = 1`, `ZADD q inf a 1 b = 2`, `ZINTERSTORE o 2 p q WEIGHTS 1 0 = 1`,
+	}, []string{"MULTI", "0: DEL o", "0: zadd o 0 a", "EXEC"}, "7.0 sends the command"},
 	{"INCREX under a condition", []string{
 		`INCREX n XX = [0 0]`, `EXISTS n = 0`, `INCREX n NX BYINT 5 = [5 5]`, `INCREX n NX EX 9 = [5 0]`, `TTL n = -1`,
 		`INCREX n NX BYFLOAT 0.5 = ["5" "0"]`, `INCREX n NX XX = ERR syntax error`, `INCREX n XX = [6 1]`,

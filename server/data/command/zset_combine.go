@@ -62,6 +62,9 @@ type combineOptions struct {
 	aggregate aggregate
 	scores    bool
 	limit     int64 // ZINTERCARD
+	// disputed says that an intersection has met infinity times 0 behind its first source. Valkey 9.2 takes that product
+	// for 0, and Redis the sum that it is part of.
+	disputed bool
 }
 
 // A scoredSource is one of the sorted sets, or sets, to be combined.
@@ -348,7 +351,9 @@ func (o *combineOptions) intersect(visit func(member []byte, score float64) bool
 			if !ok {
 				return true
 			}
-			total = o.aggregate.of(total, float64(other*others[i].weight)) // converted, or arm64 would round once where others round twice
+			weighted := float64(other * others[i].weight) // converted, or arm64 would round once where others round twice
+			o.disputed = o.disputed || math.IsNaN(weighted)
+			total = o.aggregate.of(total, weighted)
 		}
 		return visit(member, total)
 	})
@@ -444,7 +449,7 @@ func combineStore(c *Call, how combination, event string) {
 	}
 	r := o.result(how)
 	c.storeScored(c.Args[1], r, event, 1)
-	if o.aggregate == aggregateCount {
+	if o.aggregate == aggregateCount || o.disputed {
 		c.tellStored(c.Args[1], r)
 	}
 }
