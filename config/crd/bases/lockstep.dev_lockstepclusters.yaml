@@ -728,13 +728,15 @@ spec:
                   rule: self.all(k, !(k in ['replica-ignore-maxmemory','slave-ignore-maxmemory'])
                     || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k]
                     == self[k])
-                - message: 'config: aof-load-corrupt-tail-max-size, hash-seed, key-memory-histograms,
-                    log-timestamp-format, lua-enable-deprecated-api, lua-enable-insecure-api,
-                    mptcp, rdb-version-check, rdma-bind, rdma-port, repl-mptcp, socket-mark-id
+                - message: 'config: aof-load-corrupt-tail-max-size, bitmap-default-roaring,
+                    hash-seed, hotkeys-top-k, key-memory-histograms, log-timestamp-format,
+                    lua-enable-deprecated-api, lua-enable-insecure-api, maxclients-reserved,
+                    maxmemory-scripts, mptcp, preload-file, priority-subnets, rdb-version-check,
+                    rdma-bind, rdma-port, repl-mptcp, socket-mark-id, stream-stats
                     and watchdog-period ask for features that the server does not
                     have; remove them'
                   optionalOldSelf: true
-                  rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
+                  rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','bitmap-default-roaring','hotkeys-top-k','maxclients-reserved','maxmemory-scripts','preload-file','priority-subnets','stream-stats','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
                     || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k]
                     == self[k])
               consistencyChecks:

@@ -3,6 +3,7 @@ package acl
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/lockstep-db/lockstep/server/process/plaintext"
@@ -48,6 +49,9 @@ func (all *Users) loadLine(report *strings.Builder, where string, number int, li
 	}
 	words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
 	switch {
+	case strings.EqualFold(words[0], "role") || slices.ContainsFunc(words[min(2, len(words)):], namesRoles):
+		fmt.Fprintf(report, "%s: ACL roles are not supported: give each user the rules of its roles. ", where)
+		return
 	case words[0] != "user" || len(words) < 2:
 		fmt.Fprintf(report, "%s should start with user keyword followed by the username. ", where)
 		return
@@ -80,6 +84,8 @@ func (all *Users) loadLine(report *strings.Builder, where string, number int, li
 		}
 	}
 }
+
+func namesRoles(rule string) bool { return strings.HasPrefix(lower(rule), "role=") }
 
 // Save writes all users in the form that Load reads.
 func (all *Users) Save() string {

@@ -8,9 +8,14 @@ import (
 var (
 	foreignNames = strings.Fields(`
 		vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim
-		clusterscan sflush trimslots sentinel stralgo
-		@array @bloom @cms @cuckoo @json @search @tdigest @timeseries @topk @vectorset`)
-	foreignPrefixes = strings.Fields("cluster| sentinel| bf. cf. cms. ft. json. tdigest. topk. ts.")
+		sflush trimslots sentinel stralgo
+		arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring
+		arscan arseek arset backup bitconvert bitrangeintarray bitroarop bless himport gcra
+		saddex sexpire sexpireat sexpiretime spersist spexpire spexpireat spexpiretime spttl sttl
+		phdel phget phgetall phmget phmset phpathcount phpathdel phpathexists phpathscan phprefixes phscan phset
+		acl|delrole acl|digest acl|getrole acl|roles acl|setrole config|info
+		@pathhash @ratelimit @array @bloom @cms @cuckoo @json @search @tdigest @timeseries @topk @vectorset`)
+	foreignPrefixes = strings.Fields("backup| bless| himport| cluster| sentinel| bf. cf. cms. ft. json. tdigest. topk. ts.")
 )
 
 // Foreign reports whether only Redis or Valkey have a command or @category. A rule about it has no effect here. Any

@@ -29,6 +29,11 @@ var (
 // maxNesting bounds include; a file that includes itself would never end.
 const maxNesting = 16
 
+// maxMistakes ends the reading of a file that is no configuration at all.
+const maxMistakes = 50
+
+var errTooManyMistakes = fmt.Errorf("%d lines are wrong, so the rest was not read", maxMistakes)
+
 // LineError says which line of which file could not be used.
 type LineError struct {
 	File string // "the command line" or "standard input" for these
@@ -113,6 +118,7 @@ type loader struct {
 	seen      map[string]bool // repeated directives that a source has given already
 	given     map[string]bool // all directives that have a line
 	afterFile bool            // the configuration file, if there is one, has been read
+	mistakes  []error         // of the lines so far, so that one start reports them all
 
 	sourceName string            // the file that is being read; "": the command line
 	nameLists  map[string]string // for each directive of addNames, the source of its last line
@@ -120,30 +126,56 @@ type loader struct {
 
 // Load makes a configuration from the arguments of the program: a file's path
 // (or "-" for standard input) first, if any, then "--directive value ..." which
-// come after the file. "-" may also stand at the end. The error is a *LineError when a
-// line is at fault.
+// come after the file. "-" may also stand at the end. The error joins a *LineError for each
+// line that is at fault.
 func Load(args []string, stdin io.Reader) (*Config, error) {
 	l := &loader{config: Default(), stdin: stdin, seen: map[string]bool{}, given: map[string]bool{}, nameLists: map[string]string{}}
+	err := l.load(args)
+	if err := errors.Join(append(l.mistakes, err)...); err != nil {
+		return nil, err
+	}
+	return l.config, cmp.Or(l.config.check(), l.imply())
+}
+
+// load returns only an error behind which it cannot go on.
+func (l *loader) load(args []string) error {
 	if len(args) > 0 && !strings.HasPrefix(args[0], "--") {
 		if err := l.source(args[0]); err != nil {
-			return nil, notAnOption(args[0], err)
+			return notAnOption(args[0], err)
 		}
 		args = args[1:]
 	}
 	l.afterFile = true
 	if n := len(args); n > 0 && args[n-1] == "-" {
 		if err := l.source("-"); err != nil {
-			return nil, err
+			return err
 		}
 		args = args[:n-1]
 	}
 	for i, line := range argumentLines(args) {
-		if err := l.line([]byte(line), 0); err != nil {
-			return nil, located(err, "of the command line", i+1, line)
+		if err := l.take([]byte(line), "of the command line", i+1, 0); err != nil {
+			return err
 		}
-		l.placed("of the command line", i+1, 0)
 	}
-	return l.config, cmp.Or(l.config.check(), l.imply())
+	return nil
+}
+
+// take applies a line, or notes what is wrong with it. It returns only an error behind which it cannot go on.
+func (l *loader) take(line []byte, source string, number, depth int) error {
+	switch err := l.line(line, depth); {
+	case err == nil:
+		l.placed(source, number, depth)
+	case errors.Is(err, errTooManyMistakes):
+		return err
+	case errors.Is(err, errNesting):
+		return located(err, source, number, string(line))
+	default:
+		l.mistakes = append(l.mistakes, located(err, source, number, string(line)))
+	}
+	if len(l.mistakes) >= maxMistakes {
+		return errTooManyMistakes
+	}
+	return nil
 }
 
 // check finds values that contradict each other.
@@ -287,10 +319,9 @@ func (l *loader) read(r io.Reader, name string, depth int) error {
 		if len(line) == 0 || line[0] == '#' {
 			continue
 		}
-		if err := l.line(line, depth); err != nil {
-			return located(err, name, n, string(line))
+		if err := l.take(line, name, n, depth); err != nil {
+			return err
 		}
-		l.placed(name, n, depth)
 	}
 	if err := sc.Err(); err != nil {
 		return fmt.Errorf("read configuration %s: %w", name, err)
@@ -325,7 +356,23 @@ func (l *loader) line(line []byte, depth int) error {
 	if err := l.words(w, depth); err != nil {
 		return withSyntaxHint(err, w)
 	}
+	if listsAComment(line, w) {
+		return errListedComment
+	}
 	return nil
+}
+
+var errListedComment = errors.New("a comment needs a line of its own; put a value that begins with # in quotes")
+
+// listsAComment reports whether a directive that takes any number of words has taken a comment for some of them.
+// The rules of a user are exempt, because # begins the hash of a password.
+func listsAComment(line []byte, words []string) bool {
+	d := byName[strings.ToLower(words[0])]
+	if d == nil || !d.has(list) || d.name == "user" {
+		return false
+	}
+	bare := strings.Fields(string(line)) // a quoted word begins with its quote here
+	return slices.ContainsFunc(words[1:], func(w string) bool { return strings.HasPrefix(w, "#") && slices.Contains(bare, w) })
 }
 
 // firstWord is what a line seems to name, also if it has the syntax of another program.

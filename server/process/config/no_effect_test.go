@@ -54,6 +54,23 @@ var withoutEffect = []struct{ directives, reason string }{
 		"after a crash, the log ends with the stacks of all goroutines; the process keeps its title"},
 	{"extended-redis-compatibility ignore-warnings", "there is nothing to choose"},
 	{"close-on-replica-write enable-debug-assert key-load-delay rdb-key-save-delay use-exit-on-panic", "they are for the tests of Redis and Valkey"},
+	{"backupdirname backup-sealed-ttl",
+		"there is no `BACKUP` command"},
+	{"hash-min-template-entries hash-max-template-entries hash-rdb-load-min-template-entries hash-rdb-load-max-template-entries " +
+		"hash-rdb-load-template-disassembly-threshold",
+		"hashes do not share the names of their fields"},
+	{"forkless-infrastructure-enabled forkless-policy",
+		"the server never forks"},
+	{"repl-compression repl-compression-max-latency repl-throttling-enabled",
+		"links to Redis and Valkey are neither compressed nor throttled"},
+	{"hotkeys-sampling-percentage hotkeys-window-seconds off-cpu-tracking",
+		"they tune statistics that the server does not keep"},
+	{"cluster-bus-port-protected-mode cluster-replica-priority",
+		"there is no cluster bus"},
+	{"io-threads-client-types priority-preemptive-poll-interval-us",
+		"one thread serves all clients in turn"},
+	{"config-rewrite-source-aware debug-context",
+		"they are internal to Redis and Valkey"},
 }
 
 // TestEveryDirectiveWorksOrIsSaidNotTo: some were accepted, shown by CONFIG GET, and

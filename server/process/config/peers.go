@@ -24,7 +24,9 @@ func peerDirectives() []directive {
 	}
 	gopher := unsupported("gopher-enabled", "no", "clients speak RESP")
 	gopher.flags = fileOnly | verbatim
-	return append(all, gopher)
+	role := unsupported("role", "", "there are no ACL roles: give each user the rules of its roles")
+	role.flags = fileOnly | verbatim
+	return append(all, gopher, role)
 }
 
 var threeNumbers = regexp.MustCompile(`^\d{1,2}\.\d{1,2}\.\d{1,2}$`)

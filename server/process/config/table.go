@@ -17,7 +17,8 @@ const maxInt32 = math.MaxInt32
 
 // directives is the table, in the order in which a new file is written.
 var directives = slices.Concat(networkDirectives(), tlsDirectives(), aclDirectives(), generalDirectives(), memoryDirectives(), collectionDirectives(), clientDirectives(),
-	snapshotDirectives(), replicationDirectives(), ownDirectives(), peerDirectives(), inertDirectives(), unsupportedDirectives())
+	snapshotDirectives(), replicationDirectives(), ownDirectives(), peerDirectives(),
+	inertDirectives(), newestInertDirectives(), unsupportedDirectives())
 
 // byName finds a directive by any of its names.
 var byName = func() map[string]*directive {
@@ -89,9 +90,9 @@ func generalDirectives() []directive {
 		integer("slowlog-max-len", "commandlog-slow-execution-max-len", func(c *Config) *int64 { return &c.SlowlogMaxLen }, 0, math.MaxInt64, 0),
 		integer("slowlog-entry-max-argc", "", func(c *Config) *int { return &c.SlowlogEntryMaxArgc }, 2, maxInt32, 0),
 		integer("slowlog-entry-max-string-len", "", func(c *Config) *int64 { return &c.SlowlogEntryMaxStringLen }, 1, math.MaxInt64, 0),
-		integer("commandlog-request-larger-than", "", func(c *Config) *int64 { return &c.CommandlogRequestLargerThan }, -1, math.MaxInt64, 0),
+		sizeOrOff("commandlog-request-larger-than", func(c *Config) *int64 { return &c.CommandlogRequestLargerThan }),
 		integer("commandlog-large-request-max-len", "", func(c *Config) *int64 { return &c.CommandlogLargeRequestMaxLen }, 0, math.MaxInt64, 0),
-		integer("commandlog-reply-larger-than", "", func(c *Config) *int64 { return &c.CommandlogReplyLargerThan }, -1, math.MaxInt64, 0),
+		sizeOrOff("commandlog-reply-larger-than", func(c *Config) *int64 { return &c.CommandlogReplyLargerThan }),
 		integer("commandlog-large-reply-max-len", "", func(c *Config) *int64 { return &c.CommandlogLargeReplyMaxLen }, 0, math.MaxInt64, 0),
 		integer("latency-monitor-threshold", "", func(c *Config) *int64 { return &c.LatencyMonitorThreshold }, 0, math.MaxInt64, 0),
 		boolean("latency-tracking", "", func(c *Config) *bool { return &c.LatencyTracking }, 0),
@@ -143,7 +144,7 @@ func snapshotDirectives() []directive {
 		text("dir", "", func(c *Config) *string { return &c.Dir }, protected),
 		fileNameDirective("dbfilename", func(c *Config) *string { return &c.DBFilename }, protected),
 		saveDirective(),
-		boolean("rdbcompression", "", func(c *Config) *bool { return &c.RDBCompression }, 0),
+		rdbCompressionDirective(),
 		boolean("rdbchecksum", "", func(c *Config) *bool { return &c.RDBChecksum }, immutable),
 		boolean("rdb-del-sync-files", "", func(c *Config) *bool { return &c.RDBDelSyncFiles }, 0),
 		boolean("rdb-save-incremental-fsync", "", func(c *Config) *bool { return &c.RDBSaveIncrementalFsync }, 0),
@@ -452,7 +453,6 @@ func inertDirectives() []directive {
 		"aof-rewrite-incremental-fsync", "", "yes", "aof-timestamp-enabled", "", "no", "aof-use-rdb-preamble", "", "yes",
 		"cluster-allow-pubsubshard-when-down", "", "yes", "cluster-allow-reads-when-down", "", "no",
 		"cluster-allow-replica-migration", "", "yes", "cluster-require-full-coverage", "", "yes",
-		"cluster-replica-no-failover", "cluster-slave-no-failover", "no",
 		"disable-thp", "", "yes", "io-threads-do-reads", "", "no", "jemalloc-bg-thread", "", "yes",
 		"no-appendfsync-on-rewrite", "", "no", "replica-ignore-disk-write-errors", "", "no", "set-proc-title", "", "yes",
 		"tls-prefer-server-ciphers", "", "no")
@@ -465,7 +465,9 @@ func inertDirectives() []directive {
 		"rdma-rx-size", "", "1048576", "replica-full-sync-buffer-limit", "", "0", "slot-migration-max-failover-repl-bytes", "", "0")
 	add(nil, "cluster-announce-client-ipv4", "", "", "cluster-announce-client-ipv6", "", "")
 	add(isOneOf("sync", "best-effort"), "cluster-config-save-behavior", "", "sync")
-	add(isBool, "cluster-slot-stats-enabled", "", "no", "extended-redis-compatibility", "", "no", "repl-rdb-channel", "", "no")
+	add(isOneOf("no", "yes", "if-empty"), "cluster-replica-no-failover", "cluster-slave-no-failover", "no")
+	add(isSlotStats, "cluster-slot-stats-enabled", "", "no")
+	add(isBool, "extended-redis-compatibility", "", "no", "repl-rdb-channel", "", "no")
 	add(isInt, "active-defrag-cycle-us", "", "500", "cluster-blacklist-ttl", "", "60", "cluster-manual-failover-timeout", "", "5000",
 		"events-per-io-thread", "", "2", "max-new-connections-per-cycle", "", "10",
 		"max-new-tls-connections-per-cycle", "", "1", "prefetch-batch-max-size", "", "16")
@@ -544,7 +546,7 @@ func unsupportedDirectives() []directive {
 	deprecated.flags, deprecated.alias = startOnly|immutable, "lua-enable-insecure-api" // Valkey's name
 	mark := unsupported("socket-mark-id", "0", "have the packet filter mark what comes from the server's ports")
 	mark.flags = immutable
-	return []directive{
+	return append([]directive{
 		deprecated,
 		mark,
 		unsupported("cluster-enabled", "no", "there is no cluster bus; lockstep-slots makes a server a shard"),
@@ -564,5 +566,5 @@ func unsupportedDirectives() []directive {
 		unsupported("syslog-enabled", "no", "write the log to standard output or a logfile"),
 		unsupported("tls-cluster", "no", "there is no cluster bus"),
 		unsupported("tls-dh-params-file", "", "keys are exchanged over elliptic curves"),
-	}
+	}, newestUnsupportedDirectives()...)
 }

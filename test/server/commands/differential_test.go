@@ -183,7 +183,7 @@ var conversations = []struct {
 		CONFIG GET maxclients hz timeout
 		CONFIG GET repl-backlog-*
 		CONFIG GET slave*
-		CONFIG GET hash-max-*
+		CONFIG GET hash-max-*list*
 		CONFIG GET *append*
 		CONFIG SET hz
 		CONFIG SET hz 20
@@ -220,7 +220,7 @@ var conversations = []struct {
 		CONFIG SET replica-priority 50
 		CONFIG GET slave-priority
 		CONFIG SET slave-priority 60 min-slaves-to-write 0
-		CONFIG GET *-priority
+		CONFIG GET [rs]*-priority
 		CONFIG SET unixsocketperm 999
 		CONFIG SET enable-debug-command yes
 		CONFIG SET requirepass ""

@@ -388,7 +388,7 @@ func TestDirectivesOfRedis(t *testing.T) {
 // TestDirectivesOfTheNewestServersAreKnown: with an unknown one in its file the server
 // does not start, and cannot say what to do instead.
 func TestDirectivesOfTheNewestServersAreKnown(t *testing.T) {
-	for _, name := range []string{"redis86", "redis88", "valkey91"} {
+	for _, name := range []string{"redis86", "redis88", "redis812", "valkey91", "valkey92"} {
 		t.Run(name, func(t *testing.T) {
 			peer, ours := rig.StartPeer(t, name).Client(t), servertest.Start(t).Client(t)
 			all := peer.Do("CONFIG", "GET", "*").([]any)
