@@ -51,6 +51,7 @@
 //	             the same for slots, and for consistency checks. parts_backpressure.go: for writes that wait for growth
 //
 //	cmd_*.go, args.go   the commands about the server, not about keys
+//	audit.go     the log of who has flushed, or changed settings, users or functions
 //	file_needs.go, file_work.go   what commands need from files, and do with them, outside the reactor
 //	info*.go, version.go, monitor.go   what the
 //	             server reports. census.go: what all connections occupy
