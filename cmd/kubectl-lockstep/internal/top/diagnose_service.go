@@ -32,7 +32,7 @@ func (o *observations) diagnoseService(name string, now time.Time) (findings []F
 	if full {
 		findings = append(findings, connections)
 	}
-	findings = slices.Concat(findings, o.diagnoseErrors(clients, full, now), o.diagnoseWaits(clients))
+	findings = slices.Concat(findings, diagnoseDropped(clients), o.diagnoseErrors(clients, full, now), o.diagnoseWaits(clients))
 	if finding, found := o.diagnoseTime(clients, now); found {
 		findings = append(findings, finding)
 	}
@@ -62,6 +62,17 @@ func (o *observations) diagnoseConnections(name string, now time.Time) (_ Findin
 	finding.Message = fmt.Sprintf("%s has reached maxclients (%s), and refuses new connections. Raise maxclients in spec.config, "+
 		"or find out who holds them: %s", name, display.Count(c.MaxConnections), o.cliCommand(name, "CLIENT LIST"))
 	return finding, refuses || c.Connections >= c.MaxConnections
+}
+
+// diagnoseDropped finds the limits for which the server closes connections. Those clients get no error.
+func diagnoseDropped(c *Clients) (findings []Finding) {
+	for _, d := range c.Dropped {
+		findings = append(findings, Finding{"ClientsDropped", Failing, "clients are disconnected", fmt.Sprintf(
+			"%s closes %s connections/s because of %s, and their replies and messages are lost. "+
+				"Let them read faster or send less at once, or raise that limit in spec.config.",
+			c.Instance, spellRate(d.PerSecond), d.Limit)})
+	}
+	return findings
 }
 
 // refusalCauses explain the errors that are never an application's fault.

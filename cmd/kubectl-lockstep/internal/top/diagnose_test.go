@@ -68,6 +68,10 @@ func TestTheHeadlineNamesTheCauseAndNotItsConsequences(t *testing.T) {
 		headline string
 		causes   string
 	}{
+		{"subscribers are dropped on a crowded node", func(o *observations) {
+			o.grows("client_output_buffer_limit_disconnections", 2)
+			o.works(0.17, 0.01)
+		}, "Failing: clients are disconnected", "ClientsDropped"},
 		{"all is well", func(*observations) {}, "Healthy", ""},
 		{"a dead node", func(o *observations) { o.primaryIsSilent(info{"master_last_io_seconds_ago": "25"}) },
 			"Unavailable: no writes for 25s", "NoPrimary"},
@@ -148,6 +152,19 @@ func TestASetIsHealthyOnlyIfEachShardHasConfirmedIt(t *testing.T) {
 	o.watched["big-7"].primarySays("errorstat_OOM", "1")
 	if m := buildModel(o, "", now); m.Headline() != "Failing: memory is full in big-7" {
 		t.Errorf("with a full shard: %s", m.Headline())
+	}
+}
+
+func TestAShardWithoutSlotsIsNoOutage(t *testing.T) {
+	o := set()
+	o.set.Status.Phase = v1alpha1.PhaseHealthy
+	o.watched["big-7"].primarySays("lockstep_role", "unassigned")
+	if m := buildModel(o, "", now); m.Health != Unavailable {
+		t.Errorf("with slots: %s", m.Headline())
+	}
+	o.set.Status.Shards[7].Slots = ""
+	if m := buildModel(o, "", now); m.Headline() != "Healthy" || m.Shards[7].Health != Unavailable {
+		t.Errorf("without slots: %s", m.Headline())
 	}
 }
 

@@ -16,13 +16,16 @@ const lately = 6
 type Clients struct {
 	Instance string `json:"instance"`
 	// Connections includes the replicas, because they count towards maxclients.
-	Connections      int64    `json:"connections"`
-	MaxConnections   int64    `json:"maxConnections,omitempty"`
-	RefusedPerSecond *float64 `json:"refusedPerSecond,omitempty"`
-	Errors           []Errors `json:"errors,omitempty"` // the most frequent first
-	Waits            []Wait   `json:"waits,omitempty"`  // the one with the most time first
-	EvictedPerSecond *float64 `json:"evictedPerSecond,omitempty"`
-	HitRate          *float64 `json:"hitRate,omitempty"` // absent while no key is read
+	Connections        int64     `json:"connections"`
+	MaxConnections     int64     `json:"maxConnections,omitempty"`
+	RefusedPerSecond   *float64  `json:"refusedPerSecond,omitempty"`
+	NewPerSecond       *float64  `json:"newPerSecond,omitempty"` // connections
+	SentBytesPerSecond *float64  `json:"sentBytesPerSecond,omitempty"`
+	Dropped            []Dropped `json:"dropped,omitempty"`
+	Errors             []Errors  `json:"errors,omitempty"` // the most frequent first
+	Waits              []Wait    `json:"waits,omitempty"`  // the one with the most time first
+	EvictedPerSecond   *float64  `json:"evictedPerSecond,omitempty"`
+	HitRate            *float64  `json:"hitRate,omitempty"` // absent while no key is read
 	// CPUWait is the share of the time in which the event loop had work, and did not run.
 	CPUWait *float64 `json:"cpuWait,omitempty"`
 	// CPULimit is in cores, and Throttled is the share of the kernel's periods in which the instance has reached that limit.
@@ -34,6 +37,25 @@ type Clients struct {
 type Errors struct {
 	Kind      string  `json:"kind"`
 	PerSecond float64 `json:"perSecond"`
+}
+
+// Dropped are the connections that the server closes for one limit.
+type Dropped struct {
+	Limit     string  `json:"limit"` // a directive
+	PerSecond float64 `json:"perSecond"`
+}
+
+func droppedOf(own *instanceObservations) (dropped []Dropped) {
+	for _, by := range []struct{ limit, counter string }{
+		{"client-output-buffer-limit", "client_output_buffer_limit_disconnections"},
+		{"client-query-buffer-limit", "client_query_buffer_limit_disconnections"},
+		{"maxmemory-clients", "evicted_clients"},
+	} {
+		if rate := own.rate(lately, by.counter); rate != nil && *rate > 0 {
+			dropped = append(dropped, Dropped{by.limit, *rate})
+		}
+	}
+	return dropped
 }
 
 // Wait is how much clients wait for one cause.
@@ -55,7 +77,8 @@ func describeClients(name string, own *instanceObservations, now time.Time) *Cli
 		Instance: name, Connections: r.info.orZero("connected_clients") + r.info.orZero("connected_slaves"),
 		MaxConnections: r.info.orZero("maxclients"), RefusedPerSecond: own.rate(lately, "rejected_connections"),
 		Errors: errorsOf(own), Waits: waitsOf(own), EvictedPerSecond: own.rate(lately, "evicted_keys"),
-		Throttled: own.share("lockstep_cpu_throttled_periods_usec"),
+		NewPerSecond: own.rate(lately, "total_connections_received"), SentBytesPerSecond: own.rate(lately, "total_net_output_bytes"),
+		Dropped: droppedOf(own), Throttled: own.share("lockstep_cpu_throttled_periods_usec"),
 	}
 	c.CPULimit, _ = strconv.ParseFloat(r.info["lockstep_cpu_limit"], 64) // 0 without a limit
 	hits, reads := own.rate(lately, "keyspace_hits"), own.rate(lately, "keyspace_hits", "keyspace_misses")

@@ -62,6 +62,9 @@ func (o *observations) describeShard(s v1alpha1.ShardStatus, now time.Time) (Sha
 		}
 	}
 	row.Health, _ = judge(c.Status.Phase, findings)
+	if row.Slots == 0 && row.Move == "" { // no client is sent there, as while a new shard starts
+		return row, nil
+	}
 	for i, finding := range findings {
 		if finding.Health != Unconfirmed {
 			findings[i].Impact += " in " + s.Name

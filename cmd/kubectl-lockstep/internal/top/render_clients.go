@@ -9,6 +9,7 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/lockstep-db/lockstep/cmd/kubectl-lockstep/internal/display"
+	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // mostErrorKinds are shown. A script can invent any number.
@@ -43,6 +44,9 @@ func clientFigures(c *Clients) (parts []string) {
 	if *c.RefusedPerSecond > 0 {
 		parts = append(parts, warning(spellRate(*c.RefusedPerSecond)+" refused/s"))
 	}
+	for _, d := range c.Dropped {
+		parts = append(parts, warning(spellRate(d.PerSecond)+" dropped/s by "+d.Limit))
+	}
 	if c.HitRate != nil {
 		parts = append(parts, "hits "+display.Percent(*c.HitRate))
 	}
@@ -57,6 +61,12 @@ func clientFigures(c *Clients) (parts []string) {
 		parts = append(parts, "no errors")
 	} else {
 		parts = append(parts, warning("errors: "+strings.Join(errors, ", ")))
+	}
+	if atLeast(c.NewPerSecond, 1) {
+		parts = append(parts, spellRate(*c.NewPerSecond)+" new connections/s")
+	}
+	if c.SentBytesPerSecond != nil {
+		parts = append(parts, human.ShortBytes(int64(*c.SentBytesPerSecond))+"/s sent")
 	}
 	for _, wait := range c.Waits {
 		parts = append(parts, fmt.Sprintf("%s waiting for %s, %s each",
