@@ -17,8 +17,12 @@ embedded_up() {
 	assets=$(hack/cluster/cluster envtest-assets)
 	GOFLAGS="${GOFLAGS:-} $(hack/quick-goflags)" build_programs ./cmd/lockstep-{server,operator,archiver} ./cmd/kubectl-lockstep ./hack/{embedded,demo-client,demo-store}
 	ln -sf "$assets"/{kubectl,helm} "$DEMO_PROGRAMS/"
-	ln -sf demo-client "$DEMO_PROGRAMS/redis-cli" # for pods, such as that of helm test
-	ln -sf demo-store "$DEMO_PROGRAMS/rclone"
+	# Pods have a directory of their own, so that their stand-ins do not hide the real programs in the user's PATH.
+	rm -f "$DEMO_PROGRAMS"/{redis-cli,rclone}
+	mkdir -p "$DEMO_PROGRAMS/pods"
+	ln -sf ../lockstep-{server,operator,archiver} ../demo-{client,store} "$DEMO_PROGRAMS/pods/"
+	ln -sf ../demo-client "$DEMO_PROGRAMS/pods/redis-cli" # as for helm test
+	ln -sf ../demo-store "$DEMO_PROGRAMS/pods/rclone"
 	# There is no image, but a new name makes the operator replace the pods after a change of the code.
 	IMAGE=localhost/lockstep:$(cat "$DEMO_PROGRAMS"/lockstep-{server,operator} | cksum | cut -d ' ' -f 1)
 	embedded_runs || embedded_start "$assets"
@@ -35,7 +39,7 @@ embedded_start() {
 	install -d -m 700 "$EMBEDDED"
 	{
 		flock 9
-		KUBEBUILDER_ASSETS=$1 TMPDIR=$EMBEDDED setsid "$DEMO_PROGRAMS/embedded" -dir "$EMBEDDED" -programs "$DEMO_PROGRAMS" \
+		KUBEBUILDER_ASSETS=$1 TMPDIR=$EMBEDDED setsid "$DEMO_PROGRAMS/embedded" -dir "$EMBEDDED" -programs "$DEMO_PROGRAMS/pods" \
 			-namespace "$NAMESPACE" -service "$NAME-rw" </dev/null >"$EMBEDDED/log" 2>&1 &
 	} 9<"$EMBEDDED"
 }
