@@ -14,7 +14,7 @@ import (
 )
 
 // S3, Google and Azure list by key, so a listing can begin and end in the middle of a folder. Other stores list by age
-// (rclone 1.73), by encrypted names (Storj), or in no order (S3's directory buckets). Once a key has come before a
+// (rclone 1.73), by encrypted names (Storj), or in no order. Once a key has come before a
 // smaller one, each listing reads all that it could concern, and sorts that.
 
 const pageSize = 1000

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -24,6 +25,9 @@ import (
 )
 
 func (c *cloud) openS3(ctx context.Context, u *url.URL, o Options) error {
+	if strings.HasSuffix(u.Host, "--x-s3") { // uploads would work, and only a restore would fail
+		return fmt.Errorf("%s is a directory bucket, which cannot list keys from a given one on: use a general purpose bucket", u.Host)
+	}
 	template := s3.PutObjectInput{Bucket: &u.Host, ContentType: new(contentType)}
 	if err := encryptS3(&template, o); err != nil {
 		return err
