@@ -77,6 +77,18 @@ func (m *Matcher) changes(w Write) (all []change) {
 	return all
 }
 
+// FirstKey returns the index in w.Args of the first selected key; 0 if there is none. A value of the same text does not count.
+func (m *Matcher) FirstKey(w Write) int {
+	if spec, err := m.Lookup(w); err == nil {
+		for _, ref := range spec.KeyRefs(w.Args) {
+			if m.Keys.Match(w.Args[ref.Index]) {
+				return ref.Index
+			}
+		}
+	}
+	return 0
+}
+
 // databaseAt reads an argument that names a database. The log has only commands that have succeeded.
 func databaseAt(w Write, index int) int {
 	db, err := strconv.Atoi(string(w.Args[min(index, len(w.Args)-1)]))

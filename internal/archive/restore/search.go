@@ -43,7 +43,7 @@ func (l Location) Search(ctx context.Context, q Query) (control.Findings, error)
 		return found, err
 	}
 	warnings, err := q.CheckCommands(found.Writes, found.Total)
-	found.Warnings = append(found.Warnings, warnings...)
+	found.Warnings = slices.Concat(found.Warnings, warnings, q.CheckPatterns(found.Writes, found.Total))
 	return found, err
 }
 
@@ -178,7 +178,7 @@ func (s *search) see(w streamwrite.Write) error {
 	}
 	if s.Values {
 		args := w.Args[1:]
-		found.Arguments = preview.Arguments(args, slices.IndexFunc(args, s.Match))
+		found.Arguments = preview.Arguments(args, s.matcher.FirstKey(w)-1)
 	}
 	s.found.Writes = append(s.found.Writes, found)
 	s.found.Cut(s.Limit)
