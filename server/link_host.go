@@ -103,3 +103,5 @@ func (h linkHost) QuorumChanged() {
 	}
 	o.Rehook()
 }
+
+func (h linkHost) HasUser(name string) bool { return h.s.users.Find(name) != nil }

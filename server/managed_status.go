@@ -88,8 +88,9 @@ func sameStanding(a, b *instance.Status) bool {
 	if a.Lease != nil && b.Lease != nil && a.Lease.Sustained && !b.Lease.Sustained {
 		return false // the operator has to renew the lease now
 	}
-	if (a.Origin == nil) != (b.Origin == nil) || a.Origin != nil && (a.Origin.Left != b.Origin.Left || a.Origin.Standby.SourceDemoted != b.Origin.Standby.SourceDemoted ||
-		a.Origin.Obstacle != b.Origin.Obstacle || a.Origin.Revision != b.Origin.Revision) {
+	if (a.Origin == nil) != (b.Origin == nil) || (a.Origin != nil && (a.Origin.Left != b.Origin.Left ||
+		a.Origin.Standby.SourceDemoted != b.Origin.Standby.SourceDemoted ||
+		a.Origin.Obstacle != b.Origin.Obstacle || a.Origin.Differences != b.Origin.Differences || a.Origin.Revision != b.Origin.Revision)) {
 		return false
 	}
 	if a.Upstream != nil && (a.Upstream.State != b.Upstream.State || a.Upstream.Address != b.Upstream.Address ||

@@ -25,8 +25,8 @@ type StreamTrial struct {
 
 	// Loaded is called between the snapshot and the stream.
 	Loaded func()
-	// Executed gets each command's name as it was sent, and its size in bytes.
-	Executed func(name []byte, size int)
+	// Executed gets each command as it was sent, and its size in bytes.
+	Executed func(args [][]byte, size int)
 	// Failed gets each command whose failure would have stopped a replica. The reason may name keys.
 	Failed func(command, reason string)
 	// Visit borrows the data at the end, expired keys included, and may change it. The stream has selected db there.
@@ -89,7 +89,10 @@ func (r *recordedStream) turn(ctx context.Context) {
 
 // executePiece returns io.EOF at the end of the stream.
 func (r *recordedStream) executePiece() error {
-	buffer := slices.Grow(r.pending, recordedPiece)
+	buffer := r.pending
+	if cap(buffer)-len(buffer) < recordedPiece { // room for all of a large argument, or its earlier buffers stay as garbage
+		buffer = slices.Grow(buffer, max(0, r.parser.Need()-len(buffer))+2*recordedPiece)
+	}
 	n, err := r.Stream.Read(buffer[len(buffer) : len(buffer)+recordedPiece])
 	buffer = buffer[:len(buffer)+n]
 	r.client.s.beginNow()
@@ -109,7 +112,7 @@ func (r *recordedStream) executePiece() error {
 		if len(args) == 0 {
 			continue
 		}
-		r.Executed(args[0], size)
+		r.Executed(args, size)
 		if f := r.client.execute(args, size); f != nil && f.meaning(false) == failedApart {
 			r.Failed(strings.Trim(f.name, `"`), f.reason)
 		}

@@ -43,6 +43,10 @@ type OriginState struct {
 	// Obstacle is why a cutover would be refused, and what would help; empty when nothing
 	// is known to be in the way.
 	Obstacle string `json:"obstacle,omitempty"`
+	// Differences names the Origin's settings and users that the cluster lacks, so that applications would get other
+	// results. Uncompared names what the Origin does not show. Each is empty when there is nothing to say.
+	Differences string `json:"differences,omitempty"`
+	Uncompared  string `json:"uncompared,omitempty"`
 	// Left: this instance has all data of the Origin that it is ever to have, and its role
 	// has ended for that. The next primary of the cluster takes writes.
 	Left bool `json:"left,omitempty"`

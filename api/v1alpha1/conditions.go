@@ -170,6 +170,7 @@ const (
 	ReasonBehind            = "Behind"
 	ReasonNotLinked         = "NotLinked"
 	ReasonWritersGoOn       = "WritersCannotBeStopped"
+	ReasonSettingsDiffer    = "SettingsDiffer"
 	ReasonWouldRefuseWrites = "WouldRefuseWrites"
 	ReasonHoldsData         = "VolumesHoldData"
 	ReasonCredentialMissing = "CredentialMissing"

@@ -57,6 +57,10 @@ const (
 	// follows. The operator removes it when that is done or refused. Its value is CutoverStopWriters or
 	// CutoverWritersStopped.
 	AnnotationCutover = "lockstep.dev/cutover"
+
+	// AnnotationAcceptDifferences on a LockstepCluster that is migrating allows the cutover although the old server has
+	// settings or users that the cluster lacks. Its value is "true".
+	AnnotationAcceptDifferences = "lockstep.dev/accept-differences"
 )
 
 // Values of AnnotationCutover.

@@ -105,6 +105,7 @@ const (
 	lagUnmeasured
 	wouldRefuseWrites
 	originKeepsWriting
+	settingsDiffer
 	writingAOF
 	primaryBehind
 	replicaBehind
@@ -128,6 +129,8 @@ func (ds dataSource) cutoverObstacle(mode instance.CutoverMode) obstacle {
 		return wouldRefuseWrites
 	case st.Origin.Obstacle != "" && mode != instance.CutoverStopped:
 		return originKeepsWriting
+	case st.Origin.Differences != "" && ds.cluster.Annotations[v1alpha1.AnnotationAcceptDifferences] != "true":
+		return settingsDiffer
 	case st.Origin.AwaitsLog:
 		return writingAOF
 	case *lag > catchUp:

@@ -99,6 +99,15 @@ func TestWhatACutoverWaitsFor(t *testing.T) {
 			ask(c, v1alpha1.CutoverStopWriters)
 			o.Members[0].View.Status.Origin.Obstacle = "its user may not"
 		}, v1alpha1.ReasonWritersGoOn, StepNone, ""},
+		{"the old server evicts, and the cluster would not", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			ask(c, v1alpha1.CutoverWritersStopped)
+			o.Members[0].View.Status.Origin.Differences = "maxmemory-policy"
+		}, v1alpha1.ReasonSettingsDiffer, StepNone, ""},
+		{"the user accepts the differences", func(c *v1alpha1.LockstepCluster, o *Observation) {
+			ask(c, v1alpha1.CutoverStopWriters)
+			c.Annotations[v1alpha1.AnnotationAcceptDifferences] = "true"
+			o.Members[0].View.Status.Origin.Differences = "maxmemory-policy"
+		}, v1alpha1.ReasonInStep, StepCutover, instance.CutoverStop},
 		{"the user has stopped the writers", func(c *v1alpha1.LockstepCluster, o *Observation) {
 			ask(c, v1alpha1.CutoverWritersStopped)
 			o.Members[0].View.Status.Origin.Obstacle = "its user may not"

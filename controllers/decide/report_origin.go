@@ -68,7 +68,8 @@ func (rp report) answerCutover() *Answer {
 		// Only the instance knows whether the origin takes writes again, so the message quotes the instance's error.
 		return &Answer{Message: fmt.Sprintf("the cutover from %s has failed: %v", rp.status.Bootstrap.From, f.Err)}
 	}
-	if mode := rp.source.cutoverMode(); rp.source.cutoverObstacle(mode) == originKeepsWriting {
+	mode := rp.source.cutoverMode()
+	if found := rp.source.cutoverObstacle(mode); found == originKeepsWriting || (found == settingsDiffer && mode != instance.CutoverLeave) {
 		return &Answer{Message: rp.cutoverReady(mode).Message}
 	}
 	return nil
@@ -98,6 +99,10 @@ func (rp report) cutoverReady(mode instance.CutoverMode) metav1.Condition {
 			name, from, st.Refusal.Message)
 	case originKeepsWriting:
 		return condition(kind, false, v1alpha1.ReasonWritersGoOn, "the writers of %s could not be stopped: %s", from, st.Origin.Obstacle)
+	case settingsDiffer:
+		return condition(kind, false, v1alpha1.ReasonSettingsDiffer,
+			"applications would get other results than from %s: %s. To go on anyway: kubectl lockstep cutover %s --accept-differences",
+			from, st.Origin.Differences, rp.cluster.Name)
 	case writingAOF:
 		return condition(kind, false, v1alpha1.ReasonCopying, "%s is still writing the data from %s to its AOF", name, from)
 	case primaryBehind:
@@ -114,8 +119,12 @@ func (rp report) cutoverReady(mode instance.CutoverMode) metav1.Condition {
 			"%s has caught up with %s, but only %d of %d instances are ready, so the last writes could be on the primary alone",
 			name, from, ready, wanted)
 	}
+	uncompared := ""
+	if st.Origin.Uncompared != "" {
+		uncompared = " (not compared: " + st.Origin.Uncompared + ")"
+	}
 	return condition(kind, true, v1alpha1.ReasonInStep,
-		"%s has caught up with %s; to take over the writes, run: kubectl lockstep cutover %s", name, from, rp.cluster.Name)
+		"%s has caught up with %s%s; to take over the writes, run: kubectl lockstep cutover %s", name, from, uncompared, rp.cluster.Name)
 }
 
 // readyInstances is status.readyInstances.

@@ -80,12 +80,15 @@ func (c *checker) checkServers(ctx context.Context) (err error) {
 			return err
 		}
 		c.noteBlindSpots(shard)
+		if err := c.checkBlessed(ctx, shard); err != nil {
+			return err
+		}
 		err := c.eachBatch(ctx, shard, nil, c.inParts(func(ctx context.Context, b batch) error { return c.checkValues(ctx, b, value) }))
 		if err != nil {
 			return err
 		}
 	}
-	return c.checkSlots(ctx)
+	return cmp.Or(c.checkSlots(ctx), c.checkNeeds(ctx))
 }
 
 // builtInModules come with every Redis 8 or Valkey 9, and keep no data outside keys.

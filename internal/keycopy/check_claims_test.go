@@ -33,10 +33,41 @@ func TestWhatTheSourceDoesNotShowIsNotGood(t *testing.T) {
 		c.Must("OK", strings.Fields("ACL SETUSER u reset on >p ~* "+rules)...)
 		r := checked(t, "redis://u:p@"+source.Addr)
 		complete := missing == nil
-		if r.Migratable() != complete || r.HasObstacles() || strings.Contains(r.String(), "Not checked") == complete {
+		if r.Migratable() != complete || r.HasObstacles() || (len(r.Unchecked) == 0) != complete {
 			t.Errorf("%s: migratable: %v\n%s", rules, r.Migratable(), r)
 		}
 		says(t, r, missing...)
+	}
+}
+
+func TestCheckNamesTheSettingsAndUsersOfASource(t *testing.T) {
+	source := servertest.StartBinary(t, rig.Peer(t, rig.Redis), "--maxmemory", "200mb", "--maxmemory-policy", "allkeys-lru")
+	c := source.Client(t)
+	c.Must("OK", "CONFIG", "SET", "notify-keyspace-events", "Ex")
+	c.Must("OK", "ACL", "SETUSER", "jobs", "on", ">p", "~queue:*", "+@list")
+	says(t, checked(t, source.Addr), `config: {maxmemory-policy: "allkeys-lru", notify-keyspace-events: "xE"}`, "at least 512Mi",
+		`{name: "jobs", rules: "~queue:* -@all +@list", passwordSecret`, "the options of commands")
+}
+
+func TestCheckNamesWhatOnlyTheNewestServersHave(t *testing.T) {
+	for peer, steps := range map[string][]string{
+		"redis812": {"SET a 1", "BLESS SET a NO-EVICT", "CONFIG RESETSTAT", "BLESS protects"},
+		"valkey92": {"ACL SETROLE reader ~* +get", "ACL SETUSER ann on >p role=reader", "CONFIG RESETSTAT", `the ACL roles "reader"`},
+	} {
+		t.Run(peer, func(t *testing.T) {
+			source := servertest.StartBinary(t, rig.Peer(t, peer))
+			c := source.Client(t)
+			for _, step := range steps[:3] {
+				c.Do(strings.Fields(step)...)
+			}
+			for range 2 { // the first check must leave nothing that the second objects to
+				r := checked(t, source.Addr)
+				says(t, r, steps[3], "Lockstep lacks none")
+				if r.Migratable() {
+					t.Errorf("migratable:\n%s", r)
+				}
+			}
+		})
 	}
 }
 

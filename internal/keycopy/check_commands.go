@@ -24,6 +24,7 @@ const replicatedMark = " replicated"
 func knownCommands() map[string]bool {
 	// Only a primary's stream has these. Lockstep applies them, though no client can call them.
 	known := map[string]bool{"bitconvert": true, "bitroarop": true}
+	known["bless|scan"] = false // an earlier check has sent it
 	for line := range strings.Lines(commandList) {
 		name, replicated := strings.CutSuffix(strings.TrimSpace(line), replicatedMark)
 		known[name] = replicated

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/lockstep-db/lockstep/internal/needs"
 )
 
 // Report is what Check has found.
@@ -19,11 +21,12 @@ type Report struct {
 	Renamed      []Command // that are in use under another name
 	Libraries    []Library // that Lockstep cannot load
 	Warnings     []string
+	Needs        needs.Needs // zero for a file
 
 	CommandsInUse   int      // by the statistics of the shard that has the most
 	Unchecked       []string // what the source has refused to show, each with its remedy
 	CommandsUnknown bool     // the commands in use are among that
-	Notes           []string // what no permission would show
+	Notes           []string // what does not keep the source from being migratable
 }
 
 // Library is a function library, and why it does not load.
@@ -102,7 +105,7 @@ func withCalls(all []Command, c Command) []Command {
 func (r *Report) HasObstacles() bool {
 	lacksCommand := slices.ContainsFunc(r.Commands, func(c Command) bool { return !c.Admin })
 	breaksReplication := slices.ContainsFunc(r.Renamed, func(c Command) bool { return c.Replicated })
-	return len(r.Lacking)+len(r.Libraries) > 0 || lacksCommand || breaksReplication
+	return len(r.Lacking)+len(r.Libraries)+len(r.Needs.Obstacles()) > 0 || lacksCommand || breaksReplication
 }
 
 // Migratable reports whether the check has seen all that it needs, and has found no obstacle.
@@ -136,6 +139,7 @@ func (r *Report) String() string {
 		fmt.Fprintf(&b, "  %s: %.300q\n", l.Name, l.Err.Error())
 	}
 	r.describeMemory(&b)
+	r.describeNeeds(&b)
 	if len(r.Unchecked)+len(r.Notes) > 0 {
 		b.WriteString("Not checked:\n")
 	}
@@ -146,6 +150,18 @@ func (r *Report) String() string {
 }
 
 const defaultDatabases = 16
+
+func (r *Report) describeNeeds(b *strings.Builder) {
+	for _, obstacle := range r.Needs.Obstacles() {
+		fmt.Fprintf(b, "Users: %s.\n", obstacle)
+	}
+	if spec := r.Needs.Spec(r.Databases); len(spec) > 0 {
+		fmt.Fprintf(b, "Settings: to behave like the source, a cluster needs this in its spec:\n  %s\n", strings.Join(spec, "\n  "))
+	}
+}
+
+// pod is the smallest that holds the keys, and as many as a cache keeps at the source.
+func (r *Report) pod() pod { return podFor(max(r.Bytes, r.Needs.CacheBytes())) }
 
 func (r *Report) describeCommands(b *strings.Builder) {
 	switch {
@@ -187,12 +203,12 @@ func (c Command) describe(b *strings.Builder, remark string) {
 
 // PodSize returns the memory limit and the volume that a pod needs for the keys, as quantities of Kubernetes.
 func (r *Report) PodSize() (memory, volume string) {
-	pod := podFor(r.Bytes)
+	pod := r.pod()
 	return quantity(pod.limit), fmt.Sprint((3*pod.data+1023)/1024, "Gi")
 }
 
 func (r *Report) describeMemory(b *strings.Builder) {
-	pod := podFor(r.Bytes)
+	pod := r.pod()
 	memory, volume := r.PodSize()
 	fmt.Fprintf(b, "Memory: the keys take about %dMi in Lockstep.\n", mebibytes(r.Bytes))
 	fmt.Fprintf(b, "  Give each pod a memory limit of at least %s (maxmemory: %dMi) and a volume of %s, and more for growth.\n",

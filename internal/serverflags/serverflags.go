@@ -10,7 +10,9 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -26,6 +28,10 @@ const SourcePassword = "LOCKSTEP_SOURCE_PASSWORD"
 // Parse reads the URL of a server. It never quotes its input, which may hold a password.
 func Parse(flag, text, passwordVariable string) (control.Source, error) {
 	u, err := redisurl.Parse(text)
+	if err == nil && database.MatchString(u.Path) && u.Path != "/0" {
+		return control.Source{}, fmt.Errorf("--%s: want redis[s]://[USER[:PASSWORD]@]HOST[:PORT] without the database %s, "+
+			"because the command concerns all databases", flag, u.Path)
+	}
 	if err != nil || !namesOnlyAServer(u) {
 		return control.Source{}, fmt.Errorf("--%s: want redis[s]://[USER[:PASSWORD]@]HOST[:PORT], "+
 			"with the password percent-encoded or in $%s", flag, passwordVariable)
@@ -35,6 +41,13 @@ func Parse(flag, text, passwordVariable string) (control.Source, error) {
 		Address: net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "6379")), TLS: u.Scheme == "rediss",
 		User: u.User.Username(), Password: cmp.Or(password, os.Getenv(passwordVariable)),
 	}, nil
+}
+
+var database = regexp.MustCompile(`/\d{1,5}$`)
+
+// WithoutDatabase cuts the database off a URL as applications have it, for a command that only reads.
+func WithoutDatabase(text string) string {
+	return database.ReplaceAllString(strings.TrimSpace(text), "")
 }
 
 func namesOnlyAServer(u *url.URL) bool {

@@ -14,6 +14,7 @@
 //	record.go    takes the two snapshots; follow.go: the stream between them; recording.go: what they leave
 //	watch.go     protects the source and this machine meanwhile
 //	replay.go    applies the stream; compare.go: compares the result with the second snapshot
+//	stream_needs.go  the databases and moves of slots that only the stream shows
 //	keep.go      the recording as an archive
 //	cause.go     why a trial is incomplete, and what to change
 //	progress.go  what the user sees meanwhile

@@ -28,14 +28,19 @@ func (t *trial) replayAndCompare(ctx context.Context, r *recording) error {
 	err := server.StreamTrial{
 		Snapshot: r.first.file, DB: r.first.preview().Position.DB, Stream: r.between(),
 		Loaded: func() { loaded, names = time.Now(), map[string]int64{} },
-		Executed: func(name []byte, size int) {
-			names[string(name)]++
+		Executed: func(args [][]byte, size int) {
+			names[string(args[0])]++
+			t.report.Databases = max(t.report.Databases, databasesOf(args))
 			applied.Add(int64(size))
 		},
 		Failed: t.report.noteFailure,
 		Visit: func(keyspace *store.Keyspace, libraries [][]byte, db int) error {
 			followed.AppliedSeconds = time.Since(loaded).Seconds()
 			followed.Writes, followed.Commands = countWrites(names)
+			if movesSlots(names) {
+				t.report.FailedWrites = nil
+				return errSlotsMoved
+			}
 			return t.compare(ctx, r, keyspace, libraries, db)
 		},
 	}.Run(ctx)
@@ -100,6 +105,7 @@ func (t *trial) readSecond(ctx context.Context, r *recording, visit keycopy.Snap
 		return false, nil
 	}
 	if err == nil {
+		found.Needs = t.report.Needs
 		t.report.Memory.PodLimit, t.report.Memory.Volume = found.PodSize()
 	}
 	return err == nil, err

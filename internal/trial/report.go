@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/lockstep-db/lockstep/internal/keycopy"
+	"github.com/lockstep-db/lockstep/internal/needs"
 )
 
 // Verdict is the result in one word.
@@ -38,10 +39,11 @@ type Report struct {
 	FailedLibraries []Library `json:"failedLibraries,omitempty"`
 	RefusedSnapshot *Refusal  `json:"refusedSnapshot,omitempty"`
 
-	Memory    Memory   `json:"memory"`
-	Databases int      `json:"databases,omitempty"` // the highest one with keys, plus 1
-	Kept      string   `json:"kept,omitempty"`      // the directory of the archive
-	NotKept   *Refusal `json:"notKept,omitempty"`
+	Needs     needs.Needs `json:"needs"`
+	Memory    Memory      `json:"memory"`
+	Databases int         `json:"databases,omitempty"` // the highest one that has keys or that the stream uses, plus 1
+	Kept      string      `json:"kept,omitempty"`      // the directory of the archive
+	NotKept   *Refusal    `json:"notKept,omitempty"`
 }
 
 // SourceReport describes the source at the end of the recording.
@@ -146,7 +148,8 @@ type Memory struct {
 
 func (r Report) hasObstacles() bool {
 	lacksCommand := slices.ContainsFunc(r.LackingCommands, func(c Command) bool { return !c.Harmless })
-	return lacksCommand || len(r.FailedWrites)+len(r.LackingTypes)+len(r.FailedLibraries) > 0 || r.RefusedSnapshot != nil
+	failures := len(r.FailedWrites) + len(r.LackingTypes) + len(r.FailedLibraries) + len(r.Needs.Obstacles())
+	return lacksCommand || failures > 0 || r.RefusedSnapshot != nil
 }
 
 func (r Report) verdict() Verdict {
@@ -188,7 +191,7 @@ func (r *Report) noteFailure(command, reason string) {
 }
 
 func (r *Report) noteSnapshot(found *keycopy.Report) {
-	r.Databases = found.Databases
+	r.Databases = max(r.Databases, found.Databases)
 	for _, l := range found.Lacking {
 		lacking := Lacking{What: l.What, Count: l.Count}
 		for _, key := range l.Keys {
@@ -215,6 +218,7 @@ func quoted(name string) string {
 // and without the errors' texts, which may have those.
 func (r Report) Anonymous() Report {
 	r.Source.Address, r.Source.User, r.Kept = "", "", ""
+	r.Needs = r.Needs.Anonymous()
 	if r.Cause != nil {
 		r.Cause = &Cause{Problem: r.Cause.Problem, Remedy: r.Cause.Remedy}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/lockstep-db/lockstep/internal/human"
+	"github.com/lockstep-db/lockstep/internal/needs"
 )
 
 const whereToReport = "attach the report of a run with --anonymous to a bug report, as docs/CONTRIBUTING.md describes"
@@ -164,7 +165,7 @@ func (r Report) obstacleLines() (lines []string) {
 	for _, f := range r.FailedWrites {
 		lines = append(lines, withDetail(fmt.Sprintf("Lockstep could not apply %s of %s", counted(f.Count, "call"), f.Command), f.Detail))
 	}
-	return lines
+	return append(lines, r.Needs.Obstacles()...)
 }
 
 func (r Report) commandLines() []string {
@@ -211,12 +212,14 @@ func (r Report) blindSpots() []string {
 	if r.Cause != nil {
 		return nil
 	}
-	lines := []string{"replies to reads, the code of scripts, latency, and a failover"}
+	lines := []string{"replies to reads, the code of scripts, latency, and a failover", needs.Options}
+	lines = append(lines, r.Needs.Unseen...)
 	if r.Compared != nil && r.Followed.Writes == 0 {
 		lines = append(lines, "any write, because the source had none meanwhile")
 	}
 	if r.Source.Replica {
-		lines = append(lines, "the commands that clients send to the primary: lockstep-copy -check lists those")
+		lines = append(lines, "the commands that clients send to the primary: lockstep-copy -check lists those",
+			"the primary's settings and users, if they are not those of this replica")
 	}
 	if r.Source.Shard {
 		lines = append(lines, "the cluster's other shards, each of which needs a trial of its own")
@@ -234,14 +237,15 @@ func (r Report) archiveLines() []string {
 	return nil
 }
 
-// defaultDatabases is how many a cluster has unless its spec says otherwise.
-const defaultDatabases = 16
-
 func (r Report) nextLines() (lines []string) {
 	switch r.Verdict {
 	case Incomplete:
 		return []string{r.Cause.Remedy + "."}
 	case Different:
+		if len(r.LackingTypes) > 0 {
+			return []string{"Delete the keys that Lockstep cannot store, or move them elsewhere, and run the trial again.",
+				"docs/reference/trial.md explains each finding."}
+		}
 		return []string{"docs/reference/trial.md explains each finding. If Lockstep should have done better,", whereToReport}
 	case Same:
 	}
@@ -250,8 +254,8 @@ func (r Report) nextLines() (lines []string) {
 		fmt.Sprintf("  resources: {limits: {memory: %s}}", r.Memory.PodLimit),
 		fmt.Sprintf("  storage: {size: %s}", r.Memory.Volume),
 	}
-	if r.Databases > defaultDatabases {
-		lines = append(lines, fmt.Sprintf(`  config: {databases: "%d"}`, r.Databases))
+	for _, line := range r.Needs.Spec(r.Databases) {
+		lines = append(lines, "  "+line)
 	}
 	return lines
 }

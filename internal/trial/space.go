@@ -2,6 +2,7 @@ package trial
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"strings"
 
@@ -45,7 +46,19 @@ func MeasureSpace(scratch string) (Space, error) {
 	if limit := cgroup.ContainerMemory(os.DirFS("/")); limit > 0 {
 		s.Memory, s.memoryLimit = min(s.Memory, limit), limit
 	}
+	s.Memory = min(s.Memory, addressSpace())
 	return s, nil
+}
+
+// addressSpace is how many more bytes the process may map under ulimit -v.
+func addressSpace() int64 {
+	var limit unix.Rlimit
+	status, err := os.ReadFile("/proc/self/status")
+	if err != nil || unix.Getrlimit(unix.RLIMIT_AS, &limit) != nil || limit.Cur > math.MaxInt64 {
+		return math.MaxInt64
+	}
+	_, mapped, _ := strings.Cut(string(status), "VmSize:")
+	return max(0, int64(limit.Cur)-leadingNumber(strings.TrimSpace(mapped))<<10)
 }
 
 // besideFiles returns what is free beside the files that the trial has written. Unlike the machine's available memory, a

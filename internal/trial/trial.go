@@ -156,5 +156,6 @@ func (t *trial) checkCommands(ctx context.Context) error {
 		return &Cause{Problem: "the source does not say which commands are in use", Remedy: grantPermissions, Detail: found.Unchecked[0]}
 	}
 	t.report.noteCommands(found)
-	return nil
+	t.report.Needs, err = keycopy.ReadNeeds(ctx, t.source.options)
+	return err
 }

@@ -426,6 +426,24 @@ func TestAnObstacleThatWasRemovedIsForgotten(t *testing.T) {
 	m.until("there is none", func(st *instance.Status) bool { return st.Origin.Obstacle == "" })
 }
 
+func TestTheStatusNamesTheSettingsAndUsersThatOnlyTheOriginHas(t *testing.T) {
+	t.Parallel()
+	old := startOldServer(t, "redis-server")
+	client := old.Client(t)
+	client.Must("OK", "CONFIG", "SET", "maxmemory-policy", "volatile-lru", "notify-keyspace-events", "Ex")
+	client.Must("OK", "ACL", "SETUSER", "jobs", "on", ">secret", "~queue:*", "+@list")
+	m := newCluster(t, longLease).start("demo-1", "--notify-keyspace-events", "EA")
+	m.promoteBehind(1, 1, originOf(old))
+	const want = `maxmemory-policy is "volatile-lru" there and "noeviction" here: set it in spec.config; ` +
+		`users exist only there ("jobs"): add them to spec.users`
+	m.until("it names the policy and the user", func(st *instance.Status) bool { return st.Origin.Differences == want })
+	client.Must("OK", "CONFIG", "SET", "maxmemory-policy", "noeviction")
+	client.Must("OK", "ACL", "SETUSER", "default", "-acl")
+	m.until("it names only what it cannot see", func(st *instance.Status) bool {
+		return st.Origin.Differences == "" && strings.Contains(st.Origin.Uncompared, "+acl|list")
+	})
+}
+
 // TestACutoverWaitsForTheDisk: a restart right after it would have lacked the old server's last writes.
 func TestACutoverWaitsForTheDisk(t *testing.T) {
 	t.Parallel()

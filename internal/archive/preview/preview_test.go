@@ -78,7 +78,7 @@ func TestValueOfEachType(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = server.StreamTrial{
-		Snapshot: empty, Stream: bytes.NewReader(stream), Loaded: func() {}, Executed: func([]byte, int) {},
+		Snapshot: empty, Stream: bytes.NewReader(stream), Loaded: func() {}, Executed: func([][]byte, int) {},
 		Failed: func(command, reason string) { t.Error(command, reason) },
 		Visit: func(keyspace *store.Keyspace, _ [][]byte, _ int) error {
 			for key := range want {

@@ -77,7 +77,7 @@ func (t *flags) run(cmd *cobra.Command) (err error) {
 	if o.For < 0 {
 		return fmt.Errorf("--for is %v: want a duration such as 10m or 1h", o.For)
 	}
-	if o.Source, err = serverflags.Parse("source", t.source, serverflags.SourcePassword); err != nil {
+	if o.Source, err = serverflags.Parse("source", serverflags.WithoutDatabase(t.source), serverflags.SourcePassword); err != nil {
 		return err
 	}
 	if o.TLS, err = t.tls.Config(); err != nil {

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/lockstep-db/lockstep/internal/needs"
 )
 
 // Position is how far a stream has come: a history, and a replication offset in bytes.
@@ -58,6 +60,17 @@ func (p *Peer) Position() (at Position, follows string, err error) {
 		follows = fields["master_host"] + ":" + fields["master_port"]
 	}
 	return at, follows, nil
+}
+
+// Needs asks for the directives and users that the origin's applications rely on.
+func (p *Peer) Needs() (needs.Needs, error) {
+	return needs.Read(func(words ...string) ([]string, error) {
+		reply, err := p.do(words...)
+		if _, refused := errors.AsType[refusal](err); refused {
+			return nil, fmt.Errorf("%w: %w", needs.ErrRefused, err)
+		}
+		return reply, err
+	})
 }
 
 // fence is what makes a primary refuse writes: it asks for more replicas than there are. These

@@ -14,11 +14,13 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/internal/lineage"
+	"github.com/lockstep-db/lockstep/internal/needs"
 	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication/commit"
 	"github.com/lockstep-db/lockstep/server/replication/link"
@@ -35,6 +37,7 @@ type Host interface {
 
 	Config() *config.Config
 	DataIsEmpty() bool
+	HasUser(name string) bool
 	// Changed is called when State has news.
 	Changed()
 }
@@ -75,6 +78,10 @@ func (r *Relay) State() *instance.OriginState {
 
 // originLook is how often the primary asks the origin how far its stream is.
 const originLook = time.Second
+
+// needsLooks is after how many looks the primary asks for the origin's settings and users again. That takes
+// many commands, and each refusal shows in the origin's ACL LOG.
+const needsLooks = 5
 
 // followed is the origin of this primary. The reactor owns it.
 type followed struct {
@@ -180,7 +187,8 @@ func (r *Relay) watchOrigin(ctx context.Context, f *followed) {
 	tick := time.NewTicker(originLook)
 	defer tick.Stop()
 	obstacle := ""
-	for ctx.Err() == nil {
+	var needed needs.Needs
+	for look := 0; ctx.Err() == nil; look++ {
 		var at *origin.Position
 		fresh := peer == nil
 		if fresh {
@@ -204,8 +212,17 @@ func (r *Relay) watchOrigin(ctx context.Context, f *followed) {
 				}
 			}
 		}
-		found := obstacle // the reactor may read it during the next look
-		r.host.Post(func() { r.originSeen(f, at, found) })
+		if peer != nil && (fresh || look%needsLooks == 0) {
+			seen, err := peer.Needs()
+			if err == nil {
+				needed = seen
+			} else { // the last answer stands
+				peer.Close()
+				peer, needed.Unseen = nil, []string{err.Error()}
+			}
+		}
+		found, wanted := obstacle, needed // the reactor may read them during the next look
+		r.host.Post(func() { r.originSeen(f, at, found, wanted) })
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -222,7 +239,7 @@ func (r *Relay) askOrigin(f *followed, peer *origin.Peer) error {
 }
 
 // originSeen records the origin's answer; at is nil when there is none.
-func (r *Relay) originSeen(f *followed, at *origin.Position, obstacle string) {
+func (r *Relay) originSeen(f *followed, at *origin.Position, obstacle string, needed needs.Needs) {
 	if r.followed != f || f.state.Left || r.core.Machine().Fenced() {
 		return
 	}
@@ -230,8 +247,10 @@ func (r *Relay) originSeen(f *followed, at *origin.Position, obstacle string) {
 	if at != nil && at.ID == r.node.History().ID {
 		f.state.Offset = &at.Offset
 	}
-	if f.state.Obstacle != obstacle {
-		f.state.Obstacle = obstacle
+	differences := strings.Join(needed.Differences(needs.Cluster{Directives: r.host.Config().Values(), HasUser: r.host.HasUser}), "; ")
+	uncompared := strings.Join(needed.Unseen, "; ")
+	if f.state.Obstacle != obstacle || f.state.Differences != differences || f.state.Uncompared != uncompared {
+		f.state.Obstacle, f.state.Differences, f.state.Uncompared = obstacle, differences, uncompared
 		r.host.Changed()
 	}
 }

@@ -183,7 +183,7 @@ func TestAnIdleSourceIsLeftAsItWas(t *testing.T) {
 
 	s.mustBeAlone()
 	sent := slices.Sorted(maps.Keys(s.Info("commandstats")))
-	const byTheTest, byTheTrial = "client|list config|resetstat", "command|info hello info ping psync replconf"
+	const byTheTest, byTheTrial = "client|list config|resetstat", "acl|list command|info config|get hello info ping psync replconf"
 	for _, field := range sent {
 		if name := strings.TrimPrefix(field, "cmdstat_"); !slices.Contains(strings.Fields(byTheTest+" "+byTheTrial), name) {
 			t.Errorf("the source has got %s", name)

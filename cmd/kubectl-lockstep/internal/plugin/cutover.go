@@ -25,7 +25,7 @@ const lateAnswer = 15 * time.Second
 
 var errNothingToCutOver = errors.New("this cluster replicates from no other server, so there is nothing to cut over: see spec.bootstrap.replicaOf")
 
-type cutoverOptions struct{ writersStopped, skipReplicas bool }
+type cutoverOptions struct{ writersStopped, skipReplicas, acceptDifferences bool }
 
 func (p *plugin) cutoverCommand() *cobra.Command {
 	var o cutoverOptions
@@ -43,6 +43,8 @@ func (p *plugin) cutoverCommand() *cobra.Command {
 		"you have stopped all writers yourself, so the cutover need not block writes on the old server")
 	cmd.Flags().BoolVar(&o.skipReplicas, "skip-replicas", false,
 		"do not wait until all instances are ready, although the last writes may then be on the primary alone")
+	cmd.Flags().BoolVar(&o.acceptDifferences, "accept-differences", false,
+		"go on although the old server has settings or users that the cluster lacks")
 	return p.withOutput(cmd)
 }
 
@@ -53,7 +55,7 @@ func cutOver(ctx context.Context, c client.Client, key types.NamespacedName, o c
 	}
 	if cluster.Status.Bootstrap.Phase != v1alpha1.BootstrapDone {
 		fmt.Fprintf(stdout, "Taking over the writes of %s. The operator continues if you interrupt this command.\n", cluster.Status.Bootstrap.From)
-		if err := ask(ctx, c, cluster, o.writersStopped); err != nil {
+		if err := ask(ctx, c, cluster, o); err != nil {
 			return err
 		}
 	} else if !hasPrimary(cluster) {
@@ -75,7 +77,7 @@ func awaitReplicas(
 		if err != nil {
 			return nil, err
 		}
-		if err := mayCutOver(cluster, o.writersStopped); err != nil {
+		if err := mayCutOver(cluster, o); err != nil {
 			return nil, err
 		}
 		_, underWay := cluster.Annotations[v1alpha1.AnnotationCutover]
@@ -98,7 +100,7 @@ func awaitReplicas(
 }
 
 // mayCutOver says why a cutover cannot begin now.
-func mayCutOver(c *v1alpha1.LockstepCluster, stopped bool) error {
+func mayCutOver(c *v1alpha1.LockstepCluster, o cutoverOptions) error {
 	switch b := c.Status.Bootstrap; {
 	case b == nil:
 		return errNothingToCutOver
@@ -111,18 +113,24 @@ func mayCutOver(c *v1alpha1.LockstepCluster, stopped bool) error {
 		return errors.New("the operator has not looked at the cluster yet; try again in a moment")
 	case ready.Status == metav1.ConditionTrue, ready.Reason == v1alpha1.ReasonBehind:
 		return nil // the operator waits until it has caught up
-	case ready.Reason == v1alpha1.ReasonWritersGoOn && stopped:
+	case ready.Reason == v1alpha1.ReasonWritersGoOn && o.writersStopped,
+		ready.Reason == v1alpha1.ReasonSettingsDiffer && o.acceptDifferences:
 		return nil
+	case ready.Reason == v1alpha1.ReasonSettingsDiffer:
+		return errors.New(ready.Message)
 	case ready.Reason == v1alpha1.ReasonWritersGoOn:
 		return fmt.Errorf("%s; then use --writers-stopped", ready.Message)
 	}
 	return fmt.Errorf("the cluster is not ready for the cutover: %s; to wait until it is: kubectl wait --for=condition=%s lsc/%s", ready.Message, v1alpha1.ConditionCutoverReady, c.Name)
 }
 
-func ask(ctx context.Context, c client.Client, cluster *v1alpha1.LockstepCluster, stopped bool) error {
+func ask(ctx context.Context, c client.Client, cluster *v1alpha1.LockstepCluster, o cutoverOptions) error {
 	with := cluster.DeepCopy()
 	mode := v1alpha1.CutoverStopWriters
-	if stopped {
+	if o.acceptDifferences {
+		metav1.SetMetaDataAnnotation(&with.ObjectMeta, v1alpha1.AnnotationAcceptDifferences, "true")
+	}
+	if o.writersStopped {
 		mode = v1alpha1.CutoverWritersStopped
 	}
 	metav1.SetMetaDataAnnotation(&with.ObjectMeta, v1alpha1.AnnotationCutover, mode)
