@@ -41,6 +41,8 @@ func (s *Server) clusterSpecs() []*command.Spec {
 		{Name: "readwrite", Arity: 1, Flags: fast, Categories: conn, Run: cmdReadwrite},
 		{Name: "asking", Arity: 1, Flags: command.Fast, Categories: conn, Run: asking},
 		{Name: "cluster", Arity: -2, Subcommands: subcommands},
+		{Name: "clusterscan", Arity: -2, Flags: command.ReadOnly, Categories: command.CatKeyspace, Run: inShard(s.managed.node.Scan),
+			KeySpecs: []command.KeySpec{command.KeyAt(1, 0, 1, command.KeyNotKey)}},
 	}
 }
 

@@ -277,3 +277,6 @@ func (n *Node) cmdHelp(c *command.Call) {
 		"KEYSLOT <key>", "    Show the slot of a key.",
 		"COUNTKEYSINSLOT <slot> | GETKEYSINSLOT <slot> <count>", "    Count or list the keys of a slot. Listing may visit all keys.")
 }
+
+// Scan runs CLUSTERSCAN.
+func (n *Node) Scan(c *command.Call) { c.ScanSlots(n.process, n.serves) }

@@ -62,6 +62,11 @@ func Find(spec *command.Spec, args [][]byte, refs *keys.Refs) (r Route) {
 	switch spec.Name {
 	case "spublish":
 		r.add(args[1])
+	case "clusterscan":
+		if string(args[1]) != "0" { // any node answers the first call
+			r.add(args[1])
+			r.reach = touchesAny
+		}
 	case "ssubscribe", "sunsubscribe":
 		for _, channel := range args[1:] {
 			r.add(channel)

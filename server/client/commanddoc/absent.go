@@ -29,6 +29,16 @@ func clusterDocs(specs []*command.Spec) map[string]command.Doc {
 		"asking":    {Since: "3.0.0", Summary: absent},
 		"cluster":   {Since: "3.0.0", Summary: absent, Complexity: costVaries},
 	}
+	docs["clusterscan"] = command.Doc{
+		Since: "9.1.0", Summary: "Iterates over the keys of all shards, a few at a time",
+		Complexity: "O(1) for a call, O(N) for each range of slots in a shard of N keys",
+		Tips:       []string{"nondeterministic_output", "request_policy:special", "response_policy:special"},
+		Args: []command.Arg{
+			text("cursor"), command.NewArg("match-pattern", command.ArgPattern).After("MATCH").Opt(),
+			command.NewArg("count", command.ArgInteger).After("COUNT").Opt(), text("type").After("TYPE").Opt(),
+			command.NewArg("slot", command.ArgInteger).After("SLOT").Opt(),
+		},
+	}
 	cluster := specs[slices.IndexFunc(specs, func(s *command.Spec) bool { return s.Name == "cluster" })]
 	for _, sub := range cluster.Subcommands {
 		docs["cluster|"+sub.Name] = command.Doc{Since: "3.0.0", Summary: absent}

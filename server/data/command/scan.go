@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strconv"
 
+	"github.com/lockstep-db/lockstep/internal/slots"
 	"github.com/lockstep-db/lockstep/server/data/store"
 )
 
@@ -24,7 +25,8 @@ type scanOptions struct {
 	count    int64
 	pattern  []byte
 	typeName []byte
-	noValues bool // NOVALUES, NOSCORES
+	noValues bool         // NOVALUES, NOSCORES
+	slots    *slots.Range // of CLUSTERSCAN; nil: all
 }
 
 // parseScan reads the options of SCAN, HSCAN, SSCAN and ZSCAN, which begin at
@@ -64,8 +66,14 @@ func parseScan(c *Call, from int) (o scanOptions, ok bool) {
 			if string(value) == "*" {
 				o.pattern = nil
 			}
-		case equalFold(arg, "TYPE") && c.Spec.Name == "scan":
+		case equalFold(arg, "TYPE") && (c.Spec.Name == "scan" || c.Spec.Name == "clusterscan"):
 			o.typeName = value
+		case equalFold(arg, "SLOT") && c.Spec.Name == "clusterscan":
+			slot, ok := c.rangeArg(i+1, 0, slots.Count-1, errScanSlot)
+			if !ok {
+				return o, false
+			}
+			o.slots = &slots.Range{First: slots.Slot(slot), Last: slots.Slot(slot)}
 		default:
 			c.Fail(ErrSyntax)
 			return o, false
@@ -123,6 +131,9 @@ func (c *Call) scanPage(cursor uint64, o scanOptions) (next uint64, keys int) {
 	visit := func(e store.Entry) {
 		visited++
 		if o.pattern != nil && !pattern.matches(e.Key()) || c.Keyspace.Hides(e.Key()) {
+			return
+		}
+		if o.slots != nil && !inRange(slots.Of(e.Key()), *o.slots) {
 			return
 		}
 		// Redis removes the expired before it filters by type, too.

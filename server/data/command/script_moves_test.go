@@ -61,6 +61,29 @@ var newestScripts = []script{
 	{"replicas get a score on which servers disagree", []string{
 		`ZADD p 5 a = 1`, `ZADD q inf a 1 b = 2`, `ZINTERSTORE o 2 p q WEIGHTS 1 0 = 1`,
 	}, []string{"MULTI", "0: DEL o", "0: zadd o 0 a", "EXEC"}, "7.0 sends the command"},
+	{"SUNIONCARD and SDIFFCARD count", []string{
+		`SADD a 1 2 3 x = 4`, `SADD b 3 4 = 2`, `SET k v = OK`, `SUNIONCARD 3 a b none = 5`, `SUNIONCARD 2 a b LIMIT 2 = 2`,
+		`SUNIONCARD 2 a b APPROX LIMIT 0 = 5`, `SUNIONCARD 1 none = 0`, `SUNIONCARD 2 a a = 4`, `SDIFFCARD 2 a b = 3`,
+		`SDIFFCARD 2 a b LIMIT 1 = 1`, `SDIFFCARD 2 a a = 0`, `SDIFFCARD 2 none a = 0`, `SDIFFCARD 1 a APPROX = ERR syntax error`,
+		`SDIFFCARD 0 a = ERR numkeys should be greater than 0`, `SUNIONCARD 1 a LIMIT -1 = ERR LIMIT can't be negative`,
+		`SUNIONCARD 2 a k LIMIT 1 = WRONGTYPE Operation against a key holding the wrong kind of value`,
+	}, nil, notIn7},
+	{"XX tells a missing key from an empty result", []string{
+		`SISMEMBER s a XX = -1`, `SADD s a = 1`, `SISMEMBER s a XX = 1`, `SISMEMBER s b XX = 0`, `ZRANGE z 0 -1 XX = (nil)`,
+		`ZREVRANGEBYSCORE z 1 0 XX = (nil)`, `ZADD z 1 a = 1`, `ZRANGE z 5 6 XX = []`, `ZRANGESTORE d z 0 -1 XX = ERR syntax error`,
+	}, nil, notIn7},
+	{"MAXCOUNT and MAXSIZE bound a read of several streams", []string{
+		`XADD x 1-0 a b = "1-0"`, `XADD x 2-0 a b = "2-0"`, `XADD y 1-0 c d = "1-0"`, `XADD y 2-0 c d = "2-0"`,
+		`XREAD MAXCOUNT 3 STREAMS x y 0 0 = [["x" [["1-0" ["a" "b"]] ["2-0" ["a" "b"]]]] ["y" [["1-0" ["c" "d"]]]]]`,
+		`XREAD COUNT 1 MAXCOUNT 1 STREAMS x y 0 0 = [["x" [["1-0" ["a" "b"]]]]]`,
+		`XREAD MAXSIZE 1 STREAMS x y 0 0 = [["x" [["1-0" ["a" "b"]]]]]`,
+		`XREAD COUNT 2 MAXCOUNT 1 STREAMS x 0 = ERR MAXCOUNT must be greater than or equal to COUNT`,
+		`XREAD MAXSIZE 0 STREAMS x 0 = ERR MAXSIZE must be a positive integer`, `XGROUP CREATE x g 0 = OK`, `XGROUP CREATE y g 0 = OK`,
+		`XREADGROUP GROUP g c MAXSIZE 1 STREAMS x y > > = [["x" [["1-0" ["a" "b"]]]]]`,
+		`XREADGROUP GROUP g c MAXCOUNT 2 STREAMS x y > > = [["x" [["2-0" ["a" "b"]]]] ["y" [["1-0" ["c" "d"]]]]]`,
+		`XREADGROUP GROUP g c MAXCOUNT 1 STREAMS x y 0 0 = [["x" [["1-0" ["a" "b"]]]]]`,
+		`XREADGROUP GROUP g d CLAIM 0 MAXSIZE 1 STREAMS x y > > = [["x" [["1-0" ["a" "b"] 0 2]]]]`, `XLEN x = 2`,
+	}, nil, notIn7},
 	{"INCREX under a condition", []string{
 		`INCREX n XX = [0 0]`, `EXISTS n = 0`, `INCREX n NX BYINT 5 = [5 5]`, `INCREX n NX EX 9 = [5 0]`, `TTL n = -1`,
 		`INCREX n NX BYFLOAT 0.5 = ["5" "0"]`, `INCREX n NX XX = ERR syntax error`, `INCREX n XX = [6 1]`,

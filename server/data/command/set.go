@@ -1,7 +1,7 @@
 package command
 
-// Sets. Their functions are in set_member.go, set_random.go, set_combine.go and
-// set_inter.go.
+// Sets. Their functions are in set_member.go, set_random.go, set_combine.go,
+// set_inter.go and set_count.go.
 
 func setSpecs() []*Spec {
 	specs := append(setReaders(), setWriters()...)
@@ -22,10 +22,10 @@ func setReaders() []*Spec {
 			Summary: "Returns the number of members of a set",
 			Args:    []Arg{Key()},
 		}},
-		{Name: "sismember", Arity: 3, Flags: ReadOnly | Fast, KeySpecs: about, Run: runSIsMember, Doc: Doc{
+		{Name: "sismember", Arity: -3, Flags: ReadOnly | Fast, KeySpecs: about, Run: runSIsMember, Doc: Doc{
 			Since: "1.0.0", Complexity: "O(1)",
 			Summary: "Tells whether something is a member of a set",
-			Args:    []Arg{Key(), member},
+			Args:    []Arg{Key(), member, existsArg},
 		}},
 		{Name: "smismember", Arity: -3, Flags: ReadOnly | Fast, FirstKey: 1, LastKey: 1, Run: runSMIsMember, Doc: Doc{
 			Since: "6.2.0", Complexity: "O(N) for N members asked for",
@@ -107,6 +107,12 @@ func setCombinations() []*Spec {
 				Args: []Arg{Key().Named("destination"), Key().In(1).Many()},
 			}}
 	}
+	count := func(name, since, complexity, summary string, run func(*Call), options ...Arg) *Spec {
+		args := append([]Arg{NewArg("numkeys", ArgInteger), Key().Many()}, options...)
+		return &Spec{Name: name, Arity: -3, Flags: ReadOnly, Run: run, KeySpecs: []KeySpec{CountedKeys(1, KeyRO|KeyAccess)}, Doc: Doc{
+			Since: since, Complexity: complexity, Summary: summary, Args: append(args, NewArg("limit", ArgInteger).After("LIMIT").Opt()),
+		}}
+	}
 	return []*Spec{
 		read("sinter", inter, "Returns the members that all of several sets have", runSInter),
 		read("sunion", linear, "Returns the members that any of several sets has", runSUnion),
@@ -114,12 +120,9 @@ func setCombinations() []*Spec {
 		write("sinterstore", inter, "Stores the members that all of several sets have", KeyRW, runSInterStore),
 		write("sunionstore", linear, "Stores the members that any of several sets has", KeyOW, runSUnionStore),
 		write("sdiffstore", linear, "Stores the members that the first of several sets has and no other one", KeyOW, runSDiffStore),
-		{Name: "sintercard", Arity: -3, Flags: ReadOnly, Run: runSInterCard,
-			KeySpecs: []KeySpec{CountedKeys(1, KeyRO|KeyAccess)}, Doc: Doc{
-				Since: "7.0.0", Complexity: inter,
-				Summary: "Returns the number of members that all of several sets have",
-				Args: []Arg{NewArg("numkeys", ArgInteger), Key().Many(),
-					NewArg("limit", ArgInteger).After("LIMIT").Opt()},
-			}},
+		count("sintercard", "7.0.0", inter, "Returns the number of members that all of several sets have", runSInterCard),
+		count("sunioncard", "8.10.0", linear, "Returns the number of members that any of several sets has", runSUnionCard,
+			Token("APPROX").Opt()),
+		count("sdiffcard", "8.10.0", linear, "Returns the number of members that only the first of several sets has", runSDiffCard),
 	}
 }

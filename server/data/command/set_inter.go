@@ -1,7 +1,6 @@
 package command
 
 import (
-	"math"
 	"slices"
 
 	"github.com/lockstep-db/lockstep/server/data/store"
@@ -15,37 +14,6 @@ func runSInter(c *Call) {
 	reply := c.beginSet()
 	intersect(sets, reply.add)
 	reply.end()
-}
-
-func runSInterCard(c *Call) {
-	numKeys, ok := c.rangeArg(1, 1, math.MaxInt64, errNumKeys)
-	if !ok {
-		return
-	}
-	if numKeys > int64(len(c.Args)-2) {
-		c.Fail(errManyKeys)
-		return
-	}
-	limit := int64(0)
-	for i := 2 + int(numKeys); i < len(c.Args); i += 2 {
-		if !equalFold(c.Args[i], "LIMIT") || i+1 == len(c.Args) {
-			c.Fail(ErrSyntax)
-			return
-		}
-		if limit, ok = c.rangeArg(i+1, 0, math.MaxInt64, errNegativeLimit); !ok {
-			return
-		}
-	}
-	sets, ok := findSets(c, c.Args[2:2+numKeys])
-	if !ok {
-		return
-	}
-	n := int64(0)
-	intersect(sets, func([]byte) bool {
-		n++
-		return n != limit
-	})
-	c.Out.Int(n)
 }
 
 // runSInterStore: the result begins as an intset if the smallest set is one, else

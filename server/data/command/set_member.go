@@ -81,8 +81,16 @@ func runSCard(c *Call) {
 }
 
 func runSIsMember(c *Call) {
-	e, found, failed := c.findAs(store.TypeSet, c.Args[1])
-	if !failed {
+	tellsMissing := len(c.Args) == 4 && equalFold(c.Args[3], "XX")
+	if len(c.Args) > 3 && !tellsMissing {
+		c.FailArity() // as in Redis, which has no option
+		return
+	}
+	switch e, found, failed := c.findAs(store.TypeSet, c.Args[1]); {
+	case failed:
+	case !found && tellsMissing:
+		c.Out.Int(-1)
+	default:
 		c.replyFlag(found && e.Set().Has(c.Args[2]))
 	}
 }

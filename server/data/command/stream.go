@@ -117,14 +117,15 @@ func streamReadSpecs() []*Spec {
 		{Name: "xread", Arity: -4, Flags: ReadOnly | Blocking, Run: runXRead, Keys: xreadKeys, KeySpecs: after(1), Doc: Doc{
 			Since: "5.0.0", Complexity: "O(N) for N entries returned; XADD pays for each client that waits",
 			Summary: "Returns the entries of streams after given IDs, and waits for some if so wished",
-			Args:    []Arg{streamCount, block, streams},
+			Args:    []Arg{streamCount, maxCountArg, maxSizeArg, block, streams},
 		}},
 		{Name: "xreadgroup", Arity: -7, Flags: Write | Blocking, Run: runXReadGroup, Keys: xreadKeys, KeySpecs: after(4), Doc: Doc{
 			Since: "5.0.0", Complexity: "O(N*log(M)) for N entries returned with M pending; XADD pays for each client that waits",
 			Summary: "Returns entries that no consumer of a group has got yet, or those pending at one consumer",
 			Args: []Arg{
 				Block("group-block", NewArg("group", ArgString), NewArg("consumer", ArgString)).After("GROUP"),
-				streamCount, block, NewArg("min-idle-time", ArgInteger).After("CLAIM").From("8.4.0").Opt(), Token("NOACK").Opt(), streams,
+				streamCount, maxCountArg, maxSizeArg, block,
+				NewArg("min-idle-time", ArgInteger).After("CLAIM").From("8.4.0").Opt(), Token("NOACK").Opt(), streams,
 			},
 		}},
 	}

@@ -47,15 +47,21 @@ func (o *readOptions) overdue(c *Call, s *store.Stream, g *store.StreamGroup) []
 	return all
 }
 
-// takeOver replies with overdue entries and makes them pending at the consumer.
-func (r *groupReader) takeOver(overdue []store.OverdueEntry) {
+// takeOver replies with overdue entries and makes them pending at the consumer. It returns how many had room.
+func (r *groupReader) takeOver(overdue []store.OverdueEntry) (n int64) {
 	it := r.s.Finder()
 	for _, e := range overdue {
+		if !r.hasRoom(r.c, n) {
+			break
+		}
+		n++
+		r.entries++
 		it.Seek(e.ID) // it is there: overdue has looked
 		r.c.replyDelivery(&it, max(r.c.Now-max(e.Time, 0), 0), e.Count)
 		r.hand(e.ID, deliveredAgain(e.Count))
 		r.to.Active = r.c.Now
 	}
+	return n
 }
 
 // replyDelivery replies with an entry, for how many milliseconds it had been pending, and

@@ -37,6 +37,7 @@ type readOptions struct {
 	blocks          bool
 	deadline        int64 // Unix milliseconds; 0: none
 	keysAt, streams int   // the IDs follow the keys
+	readBudget
 }
 
 // xreadKeys finds the streams of XREAD and XREADGROUP.
@@ -59,7 +60,8 @@ func streamsAt(args [][]byte) int {
 		switch arg := args[i]; {
 		case equalFold(arg, "STREAMS"):
 			return i + 1
-		case equalFold(arg, "BLOCK"), equalFold(arg, "COUNT"), equalFold(arg, "CLAIM"):
+		case equalFold(arg, "BLOCK"), equalFold(arg, "COUNT"), equalFold(arg, "CLAIM"),
+			equalFold(arg, "MAXCOUNT"), equalFold(arg, "MAXSIZE"):
 			i++
 		case equalFold(arg, "GROUP"):
 			i += 2
@@ -94,6 +96,16 @@ func parseRead(c *Call, grouped bool) (o readOptions, ok bool) {
 				return o, false
 			}
 			o.limit = max(o.limit, 0)
+		case more >= 1 && equalFold(arg, "MAXCOUNT"):
+			i++
+			if o.maxCount, ok = c.boundArg(i, errMaxCount); !ok {
+				return o, false
+			}
+		case more >= 1 && equalFold(arg, "MAXSIZE"):
+			i++
+			if o.maxSize, ok = c.boundArg(i, errMaxSize); !ok {
+				return o, false
+			}
 		case more >= 1 && equalFold(arg, "STREAMS"):
 			o.streams = more / 2
 			if more%2 != 0 {
@@ -129,6 +141,10 @@ func parseRead(c *Call, grouped bool) (o readOptions, ok bool) {
 	}
 	if grouped && o.group == nil {
 		c.Fail(errReadNoGroup)
+		return o, false
+	}
+	if o.maxCount > 0 && o.maxCount < o.limit {
+		c.Fail(errMaxCountBelow)
 		return o, false
 	}
 	return o, true
@@ -204,7 +220,8 @@ func readStreams(c *Call, grouped bool) {
 		return
 	}
 	mark, served := c.Out.Mark(), 0
-	for i := range opts.streams {
+	opts.mark = mark
+	for i := 0; i < opts.streams && !opts.spent(c); i++ {
 		key := c.Args[opts.keysAt+i]
 		if grouped && opts.readGrouped(c, key, ids[i]) || !grouped && opts.read(c, key, ids[i]) {
 			served++
@@ -260,6 +277,12 @@ func (o *readOptions) read(c *Call, key []byte, after store.StreamID) bool {
 	}
 	c.replyStream(key)
 	from, _ := after.Next()
-	c.replyEntries(s.Range(from, store.MaxStreamID, false), o.limit)
+	mark, n := c.Out.Mark(), int64(0)
+	it := s.Range(from, store.MaxStreamID, false)
+	for ; o.hasRoom(c, n) && it.Next(); n++ {
+		c.replyEntry(&it)
+		o.entries++
+	}
+	c.Out.InsertArray(mark, int(n))
 	return true
 }

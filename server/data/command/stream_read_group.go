@@ -35,6 +35,7 @@ func (o *readOptions) readGrouped(c *Call, key []byte, after store.StreamID) boo
 		c.replyStream(key)
 		from, _ := after.Next()
 		r.redeliver(from)
+		o.entries = r.entries
 		c.Changed(1)
 		return true
 	}
@@ -44,6 +45,7 @@ func (o *readOptions) readGrouped(c *Call, key []byte, after store.StreamID) boo
 	}
 	c.replyStream(key)
 	r.deliver(overdue)
+	o.entries = r.entries
 	c.Changed(1)
 	return true
 }
@@ -59,11 +61,10 @@ func (r *groupReader) hand(id store.StreamID, count int64) {
 // consumer.
 func (r *groupReader) deliver(overdue []store.OverdueEntry) {
 	mark := r.c.Out.Mark()
-	r.takeOver(overdue)
-	n := int64(len(overdue))
+	n := r.takeOver(overdue)
 	from, _ := r.g.LastID.Next()
 	it := r.s.Range(from, store.MaxStreamID, false)
-	for (r.limit == 0 || n < r.limit) && it.Next() {
+	for r.hasRoom(r.c, n) && it.Next() {
 		r.s.Delivered(r.g, it.ID())
 		if r.claims {
 			r.c.replyDelivery(&it, 0, 0)
@@ -71,6 +72,7 @@ func (r *groupReader) deliver(overdue []store.OverdueEntry) {
 			r.c.replyEntry(&it)
 		}
 		n++
+		r.entries++
 		if r.noAck {
 			continue
 		}
@@ -94,7 +96,8 @@ func (r *groupReader) deliver(overdue []store.OverdueEntry) {
 func (r *groupReader) redeliver(from store.StreamID) {
 	c, entry := r.c, r.s.Finder()
 	mark, n := c.Out.Mark(), int64(0)
-	for id, ok := r.to.NextPending(from); ok && (r.limit == 0 || n < r.limit); n++ {
+	for id, ok := r.to.NextPending(from); ok && r.hasRoom(c, n); n++ {
+		r.entries++
 		if entry.Seek(id) {
 			c.replyEntry(&entry)
 			r.hand(id, deliveredAgain(r.g.Delivery(id).Count))

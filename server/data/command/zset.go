@@ -135,6 +135,7 @@ func sortedSetGetters() []*Spec {
 var (
 	rangeCost = "O(log(N)+M) for M members returned of N"
 	sortBy    = OneOf("sortby", Token("BYSCORE"), Token("BYLEX")).Opt()
+	existsArg = Token("XX").From("9.2.0").Opt()
 	limitArg  = Block("limit", NewArg("offset", ArgInteger), NewArg("count", ArgInteger)).After("LIMIT").Opt()
 )
 
@@ -146,7 +147,7 @@ func sortedSetRanges() []*Spec {
 			History: []Change{{"6.2.0", "Options `REV`, `BYSCORE`, `BYLEX` and `LIMIT`."}},
 			Args: []Arg{
 				Key(), NewArg("start", ArgString), NewArg("stop", ArgString), sortBy.From("6.2.0"),
-				Token("REV").From("6.2.0").Opt(), limitArg.From("6.2.0"), Token("WITHSCORES").Opt(),
+				Token("REV").From("6.2.0").Opt(), limitArg.From("6.2.0"), Token("WITHSCORES").Opt(), existsArg,
 			},
 		}},
 		{Name: "zrangestore", Arity: -5, Flags: Write | DenyOOM, Run: runZRangeStore,
@@ -166,7 +167,7 @@ func sortedSetOldRanges() []*Spec {
 	old := func(name string, run func(*Call), since, summary, instead string, history []Change, args ...Arg) *Spec {
 		return &Spec{Name: name, Arity: -4, Flags: ReadOnly, FirstKey: 1, LastKey: 1, Run: run, Doc: Doc{
 			Since: since, Complexity: rangeCost, Summary: summary, Deprecated: "6.2.0",
-			ReplacedBy: "`ZRANGE` with the " + instead, History: history, Args: append([]Arg{Key()}, args...),
+			ReplacedBy: "`ZRANGE` with the " + instead, History: history, Args: append(append([]Arg{Key()}, args...), existsArg),
 		}}
 	}
 	min, max := NewArg("min", ArgDouble), NewArg("max", ArgDouble)

@@ -24,6 +24,7 @@ type rangeOptions struct {
 	by            rangeBy
 	down          bool
 	scores        bool
+	tellsMissing  bool  // XX: a missing key is nil, and not an empty range
 	offset, count int64 // count -1: no limit
 
 	start, stop int64            // byRank
@@ -41,6 +42,8 @@ func parseRange(c *Call, o *rangeOptions, at int, free, store bool) bool {
 		switch arg := c.Args[i]; {
 		case !store && equalFold(arg, "WITHSCORES"):
 			o.scores = true
+		case !store && equalFold(arg, "XX"):
+			o.tellsMissing = true
 		case equalFold(arg, "LIMIT") && i+2 < len(c.Args):
 			var ok bool
 			if o.offset, ok = c.intArg(i + 1); !ok {
@@ -146,6 +149,8 @@ func zrange(c *Call, o rangeOptions, free bool) {
 	s, found, failed := c.sortedSet(c.Args[1])
 	switch {
 	case failed:
+	case !found && o.tellsMissing:
+		c.Out.NullArray()
 	case !found:
 		c.Out.Array(0)
 	default:

@@ -54,10 +54,11 @@ func outcome(reply string) string {
 
 // differentErrors are commands whose errors differ on purpose, with the reason.
 var differentErrors = map[string]string{
-	"bitcount": "as in Valkey, the end may be missing",
-	"client":   "as in Valkey, all filters of KILL are there for LIST, too",
-	"move":     "as in Valkey, there is an option",
-	"xread":    "the text about unequal numbers of keys and IDs is that of Redis 7.2",
+	"bitcount":  "as in Valkey, the end may be missing",
+	"client":    "as in Valkey, all filters of KILL are there for LIST, too",
+	"move":      "as in Valkey, there is an option",
+	"sismember": "as in Valkey, there is an option",
+	"xread":     "the text about unequal numbers of keys and IDs is that of Redis 7.2",
 }
 
 func errorsDifferOnPurpose(call []string) bool {
