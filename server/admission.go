@@ -31,6 +31,9 @@ func (s *Server) verdict(inv *invocation, entry admit.Entry, c *conn, spec *comm
 	}
 	if c.tx != nil && spec == s.execCommand {
 		cmd.Flags = cmd.Flags&^c.tx.lacks | c.tx.flags
+		if len(args) > 1 { // its conditions read keys
+			cmd.Flags = cmd.Flags&^queuedExemptions | command.ReadOnly
+		}
 	}
 	if s.shard != nil && !c.has(flagPrimary) {
 		cmd.Class |= s.place(inv, entry, c, spec, args)
@@ -57,7 +60,9 @@ func (s *Server) place(inv *invocation, entry admit.Entry, c *conn, spec *comman
 	if run := s.scripts.run; entry >= admit.ScriptCall {
 		inv.route = s.shard.InScript(run.script, &run.route, spec, inv.route)
 	} else if c.tx != nil && spec == s.execCommand {
+		ofConditions := inv.route
 		inv.route = c.tx.route
+		inv.route.Join(ofConditions)
 	}
 	queues := entry == admit.Request && c.has(flagMulti) && s.classes[spec.ID()]&admit.Immediate == 0
 	return s.shard.Place(&inv.route, spec, entry, c.db, queues)

@@ -111,8 +111,9 @@ func (s *Server) transactionSpecs() []*command.Spec {
 	open := command.NoScript | command.Loading | command.Stale | command.Fast | command.AllowBusy
 	specs := []*command.Spec{
 		{Name: "multi", Arity: 1, Flags: open, Categories: command.CatTransaction, Run: s.cmdMulti},
-		{Name: "exec", Arity: 1, Flags: command.NoScript | command.Loading | command.Stale | command.SkipSlowlog,
-			Categories: command.CatTransaction, Run: s.cmdExec},
+		{Name: "exec", Arity: -1, Flags: command.NoScript | command.Loading | command.Stale | command.SkipSlowlog,
+			Categories: command.CatTransaction, Run: s.cmdExec, Keys: command.ExecKeys, KeySpecs: []command.KeySpec{
+				{Flags: command.KeyRO | command.KeyAccess, Find: command.KeyFind{How: command.FindUnknown}}}},
 		{Name: "discard", Arity: 1, Flags: open, Categories: command.CatTransaction, Run: s.cmdDiscard},
 		{Name: "watch", Arity: -2, Flags: open, Categories: command.CatTransaction, Run: s.cmdWatch,
 			KeySpecs: []command.KeySpec{{Flags: command.KeyRO, Begin: command.KeyBegin{Index: 1}, Find: command.KeyFind{Last: -1, Step: 1}}}},
@@ -191,6 +192,23 @@ func (s *Server) endTransaction(c *conn) {
 	s.observers.Watches.Clear(&c.watches)
 }
 
+// meetsConditions tests those of an EXEC, and replies unless they hold.
+func (s *Server) meetsConditions(c *conn, call *command.Call) bool {
+	c.session.Seen = max(c.session.Seen, s.observers.Revealed.Newest()) // either outcome tells of the keys
+	met, refusal := call.MeetsExecConditions()
+	switch {
+	case refusal != "":
+		call.Fail(execAborted(refusal))
+	case !met:
+		call.Out.NullArray()
+	}
+	return met
+}
+
+func execAborted(why command.ReplyError) command.ReplyError {
+	return command.ReplyError("EXECABORT Transaction discarded because of: " + trimCode(why))
+}
+
 func (s *Server) cmdExec(call *command.Call) {
 	c := call.Session.(*conn)
 	switch {
@@ -205,6 +223,9 @@ func (s *Server) cmdExec(call *command.Call) {
 		s.endTransaction(c)
 		c.see(s.observers.Revealed.Newest())
 		call.Out.NullArray()
+		return
+	case len(call.Args) > 1 && !s.meetsConditions(c, call):
+		s.endTransaction(c)
 		return
 	}
 	queue := c.tx.queue

@@ -71,7 +71,7 @@ func (s *Server) reject(c *conn, spec *command.Spec, how admit.Action, why comma
 		if spec == s.execCommand && how == admit.Redirect {
 			s.endTransaction(c) // errors about the role stay as they are, so that the client turns to the primary
 		} else if spec == s.execCommand {
-			why = command.ReplyError(fmt.Sprintf("EXECABORT Transaction discarded because of: %s", trimCode(why)))
+			why = execAborted(why)
 			s.endTransaction(c)
 		}
 	}

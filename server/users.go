@@ -145,7 +145,8 @@ func (s *Server) awaitsLogin(c *conn) bool { return !c.has(flagAuthenticated) &&
 // transaction has selected by then.
 func (s *Server) denial(inv *invocation, entry admit.Entry, c *conn, spec *command.Spec, args [][]byte) acl.Denial {
 	db := c.db
-	if c.tx != nil && entry == admit.Request {
+	testsConditions := spec == s.execCommand && len(args) > 1 // before any queued SELECT has run
+	if c.tx != nil && entry == admit.Request && !testsConditions {
 		db = c.tx.db
 	}
 	return s.users.CheckKeys(c.user, spec, args, db, &inv.keys)

@@ -21,7 +21,7 @@ type Ask func(words ...string) ([]string, error)
 const Permissions = "+info +config|get +acl|list"
 
 // Options is what no server tells about its clients.
-const Options = "the options of commands: Lockstep lacks a few, such as Valkey's EXEC IFEQ; docs/reference/differences.md lists them"
+const Options = "the options of commands, which no server counts: docs/reference/differences.md lists what differs"
 
 // Needs is what a source has shown.
 type Needs struct {

@@ -121,8 +121,13 @@ func clientDocs() map[string]command.Doc {
 
 func transactionDocs() map[string]command.Doc {
 	return map[string]command.Doc{
-		"multi":   {Since: "1.2.0", Summary: "Begins a transaction: what follows is queued until EXEC"},
-		"exec":    {Since: "1.2.0", Summary: "Executes what was queued, with nothing of others in between", Complexity: "That of the queued commands"},
+		"multi": {Since: "1.2.0", Summary: "Begins a transaction: what follows is queued until EXEC"},
+		"exec": {Since: "1.2.0", Summary: "Executes what was queued, with nothing of others in between",
+			Complexity: "That of the queued commands", Args: []command.Arg{command.OneOf("condition",
+				command.Block("ifeq", command.Key(), text("value")).After("IFEQ"),
+				command.Block("ifne", command.Key(), text("value")).After("IFNE"),
+				command.Key().Named("missing-key").After("NX"), command.Key().Named("existing-key").After("XX"),
+			).From("9.2.0").Opt().Many()}},
 		"discard": {Since: "2.0.0", Summary: "Drops what was queued", Complexity: "O(N) with the number of queued commands"},
 		"watch": {Since: "2.2.0", Summary: "Makes the next EXEC do nothing if one of the keys changes before", Complexity: "O(1) for each key",
 			Args: []command.Arg{command.Key().Many()}},

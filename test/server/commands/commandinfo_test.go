@@ -54,6 +54,7 @@ var describedDifferently = []string{
 	"digest ", "delex ", "delifeq ", "msetex ", "xdelex ", "xackdel ", "xcfgset ", "xidmprecord ", "xnack ", "increx ",
 	"hexpire ", "hpexpire ", "hexpireat ", "hpexpireat ", "hpersist ", "httl ", "hpttl ", "hexpiretime ", "hpexpiretime ",
 	"lmovem ", "blmovem ", "zmove ", "bzmove ", "zmovemember ", "move ", // Valkey 9.2 takes REPLACE
+	"exec ",                                                   // Valkey 9.2 takes conditions
 	"clusterscan ", "sunioncard ", "sdiffcard ", "sismember ", // Valkey 9.2 takes XX
 	"hgetex ", "hsetex ", "hgetdel ", "hotkeys ", "hotkeys|",
 	"client|capa ", "client|import-source ", "cluster|myshardid ", "cluster|slot-stats ", // came with Valkey 8 and 7.2

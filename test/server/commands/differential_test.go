@@ -157,7 +157,6 @@ var conversations = []struct {
 		MULTI
 		EXEC
 		MULTI x
-		EXEC x
 		EXEC
 		WATCH
 		MULTI

@@ -26,6 +26,7 @@ func TestNoEntryWritesAKeyOfAnotherShard(t *testing.T) {
 		{"SORT b STORE a", "-CROSSSLOT"},
 		{"MULTI", "+OK"}, {"SET a v", "-MOVED"}, {"EXEC", "-EXECABORT"},
 		{"MULTI", "+OK"}, {"SET b v", "+QUEUED"}, {"SET c v", "+QUEUED"}, {"EXEC", "-CROSSSLOT"},
+		{"MULTI", "+OK"}, {"SET b v", "+QUEUED"}, {"EXEC NX c", "-CROSSSLOT"}, {"MULTI", "+OK"}, {"EXEC NX a", "-MOVED"},
 		{"EVAL redis.call('del','b')redis.call('set','a','v') 0", "-ERR Script attempted to access a non local key"},
 		{"REPLICAOF NO ONE", "-ERR REPLICAOF not allowed in cluster mode. Slots and roles are fixed by lockstep-slots"},
 		{"CLUSTER ADDSLOTS 15495", "-ERR CLUSTER ADDSLOTS is not supported. Slots and roles are fixed by lockstep-slots"},
