@@ -118,6 +118,7 @@ type seenMember struct {
 	boot          string
 	fullSyncs     int64
 	savedTail     string
+	flush         instance.Flush
 	repairedAfter string // the check after which the process was last repaired
 	synced        bool   // the process has completed a resync, full or partial
 	announced     bool   // there was an event about the full copy that it is taking
@@ -140,6 +141,9 @@ func (p *pass) announceMembers() {
 		before, now := p.memory.seen[m.Name], seenOf(st)
 		now.announced = before.announced && now.boot == before.boot && (st.Upstream == nil || st.Upstream.State != instance.LinkConnected)
 		p.memory.seen[m.Name] = now
+		if now.flush != before.flush && p.Now().Sub(time.UnixMilli(now.flush.UnixMillis)) < flushIsNews {
+			p.WarnOf(m.Name, "Flushed", "Flush", "%s", flushInWords(p.Cluster, m.Name, now.flush))
+		}
 		// Another operator may have reported it, and then the status names it.
 		if now.savedTail != "" && now.savedTail != before.savedTail && now.savedTail != decide.SavedTail(&p.Cluster.Status, m.Name) {
 			written, kept := st.SavedTail.Bytes, "they"
@@ -158,8 +162,25 @@ func (p *pass) announceMembers() {
 	}
 }
 
+// flushIsNews is for how long a flush is worth an event. A new operator finds the last flush of each server, however old.
+const flushIsNews = time.Hour
+
+// flushInWords says who has flushed, and how to get the keys back.
+func flushInWords(c *v1alpha1.LockstepCluster, name string, flush instance.Flush) string {
+	undo := fmt.Sprintf("To undo the last flush: kubectl lockstep restore-keys %s -n %s --match '*' --before-flush", c.Name, c.Namespace)
+	switch {
+	case c.Spec.Backup != nil:
+	case c.Spec.Storage.Ephemeral:
+		undo = "The cluster has neither an archive nor volumes from which to undo that"
+	default:
+		undo = fmt.Sprintf("There is no archive, but the AOF keeps the keys for a while. To undo the flush, follow "+
+			"docs/volume-recovery.md now, which begins with: kubectl exec -n %s %s -- lockstep-server check /data", c.Namespace, name)
+	}
+	return fmt.Sprintf("%s at %s: %s. %s", name, time.UnixMilli(flush.UnixMillis).UTC().Format(time.RFC3339), flush.What, undo)
+}
+
 func seenOf(st *instance.Status) seenMember {
-	s := seenMember{boot: st.BootID}
+	s := seenMember{boot: st.BootID, flush: st.Flush}
 	if u := st.Upstream; u != nil {
 		s.fullSyncs, s.synced = u.FullSyncs, u.FullSyncs+u.PartialSyncs > 0
 	}

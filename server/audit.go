@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/data/command"
 	"github.com/lockstep-db/lockstep/server/process/config"
 )
@@ -16,10 +17,21 @@ func (s *Server) audit(c *conn, call *command.Call) {
 	if call.Failed || call.FromPrimary || c.user == nil {
 		return
 	}
-	if text := auditText(call); text != "" {
-		s.log.Noticef("%s by user %.100q, client name %.100q, address %s", text, c.user.Name(), c.name, c.peer)
+	text := auditText(call)
+	if text == "" {
+		return
+	}
+	text += fmt.Sprintf(" by user %.100q, client name %.100q, address %s", c.user.Name(), c.name, c.peer)
+	s.log.Noticef("%s", text)
+	isFlush := call.Spec.Name == "flushall" || call.Spec.Name == "flushdb"
+	if isFlush && call.Now-s.lastFlush.UnixMillis >= flushNewsMillis {
+		s.lastFlush = instance.Flush{UnixMillis: call.Now, What: text}
+		s.statusChanged()
 	}
 }
+
+// flushNewsMillis keeps an application that flushes all the time from occupying the operator, which reports each new Flush.
+const flushNewsMillis = 1000
 
 // auditText describes a command without its secrets; it is empty for one that is not logged.
 func auditText(call *command.Call) string {

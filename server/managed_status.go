@@ -79,6 +79,9 @@ func sameStanding(a, b *instance.Status) bool {
 		!a.Shard.SameStanding(b.Shard) || !a.Check.SameStanding(b.Check) {
 		return false
 	}
+	if a.Flush != b.Flush {
+		return false
+	}
 	if a.DiskVerdict() != b.DiskVerdict() || a.DiskIsShutDown() != b.DiskIsShutDown() {
 		return false
 	}
@@ -179,7 +182,7 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 	st := &instance.Status{
 		BootID: s.runID, Name: s.config.InstanceName, Cluster: s.config.Cluster, Version: Version(),
 	}
-	st.Stopping = s.stopping != nil
+	st.Stopping, st.Flush = s.stopping != nil, s.lastFlush
 	st.TLS = s.tls.port != 0
 	s.core.Describe(st, now)
 	tail := s.receiver.Tail()

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/server/client/accounts"
 	"github.com/lockstep-db/lockstep/server/client/admit"
 	"github.com/lockstep-db/lockstep/server/client/commanddoc"
@@ -149,6 +150,8 @@ type Server struct {
 	managed managedState // owned by managed_*.go
 	proxy   *proxy.Proxy
 	shard   *shard.Node // nil: the server has all keys
+
+	lastFlush instance.Flush
 }
 
 // New prepares a server. It checks everything that it can check without sockets.

@@ -205,6 +205,16 @@ type Status struct {
 	// TailBytes is how long those writes are in the stream, saved or not: the oldest may have
 	// left the window. 0 when there are none.
 	TailBytes int64 `json:"tailBytes,omitempty"`
+	// Flush is the last one that a client has sent to this process; zero if there was none. Of several within a second
+	// it is the first.
+	Flush Flush `json:"flush,omitzero"`
+}
+
+// Flush is a FLUSHALL or FLUSHDB.
+type Flush struct {
+	UnixMillis int64 `json:"unixMillis"`
+	// What names the command and its client, as the server's log does.
+	What string `json:"what"`
 }
 
 // History identifies the stream of commands that made an instance's data.

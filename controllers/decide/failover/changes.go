@@ -24,6 +24,9 @@ func NeedsReconcile(old, st *instance.Status, detectionTimeout time.Duration) bo
 
 // statusSummary is the part of an instance's status whose change calls for a reconcile at once. The struct is comparable.
 type statusSummary struct {
+	flushedAt         int64
+	originDifferences string
+
 	// The process.
 	bootID, version string
 	stopping        bool // the server is shutting down
@@ -119,6 +122,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		replicas: len(st.Replicas), slowLinks: len(st.SlowLinks), stopping: st.Stopping, diskFails: st.DiskError != "",
 	}
 	summary.disk, summary.diskShutDown = st.DiskVerdict(), st.DiskIsShutDown()
+	summary.flushedAt = st.Flush.UnixMillis
 	summary.replicasStale = st.Recency.ReplicasAreStale()
 	summary.replicasLag, summary.writersHeld = st.Recency.ReplicasLag(), st.Pacing.HeldBack
 	if st.Sync != nil {
@@ -129,7 +133,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 	}
 	if st.Origin != nil {
 		summary.standbyLags = decide.Lags(st.Origin.Standby)
-		summary.sourceTooLarge = st.Origin.SourceTooLarge
+		summary.sourceTooLarge, summary.originDifferences = st.Origin.SourceTooLarge, st.Origin.Differences
 		if m := st.Memory; m != nil && m.MaxBytes > 0 {
 			summary.sourceFill = min(16*st.Origin.SourceBytes/m.MaxBytes, 15)
 		}
