@@ -55,8 +55,10 @@ func (p *pass) tellConfig(ctx context.Context, name string) error {
 	request := instance.ConfigRequest{
 		Epoch: uint64(p.Cluster.Status.Epoch), BootID: view.Status.BootID, StatusSeq: view.Status.Seq,
 		File: desired.DeclaredConfig(pod), ReachableMaxBytes: p.objects.size.ReachableMaxMemory(),
+		Replay: p.objects.size.ReplayBound(name),
 	}
-	if request.File == "" || view.Status.Config.Reflects(request) {
+	request.OnlyReplay = request.File == "" // the mounted file holds
+	if view.Status.Config.Reflects(request) {
 		return nil
 	}
 	_, err := p.driver(ctx).Order(name, request, failover.RequestTimeout)

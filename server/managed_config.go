@@ -26,6 +26,7 @@ func (s *Server) reconfigure(r instance.ConfigRequest) *instance.Error {
 		return &instance.Error{Code: instance.CodeOutdated, Message: fmt.Sprintf(
 			"this was decided on status %d of process %s; this is process %s, or it has had a newer configuration", r.StatusSeq, r.BootID, s.runID)}
 	}
+	s.aof.BoundReplay(r.Replay)
 	return nil
 }
 

@@ -22,11 +22,23 @@ type ConfigRequest struct {
 	// ReachableMaxBytes is the maxmemory that autoscaling can still bring the instance to; 0 if its memory cannot grow
 	// now. A primary that is full below it delays writes for a bounded time, instead of refusing them or evicting keys.
 	ReachableMaxBytes int64 `json:"reachableMaxBytes,omitempty"`
+	// Replay is zero unless a lower memory limit waits for this instance's AOF.
+	Replay ReplayBound `json:"replay,omitzero"`
+	// OnlyReplay leaves the configuration as it is, and needs no File.
+	OnlyReplay bool `json:"onlyReplay,omitempty"`
+}
+
+// ReplayBound asks for an AOF rewrite as soon as that brings Memory.ReplayBytes down to Bytes.
+type ReplayBound struct {
+	Bytes int64 `json:"bytes"`
+	// SinceUnixMillis is when the user has asked for the lower limit. That gives up the undoing of earlier flushes. A later
+	// flush may be an accident, and postpones the rewrite as it postpones any other.
+	SinceUnixMillis int64 `json:"sinceUnixMillis"`
 }
 
 // Validate says which field is out of range; nil when none is.
 func (r ConfigRequest) Validate() error {
-	if r.File == "" {
+	if r.File == "" && !r.OnlyReplay {
 		return errors.New("file is empty: want the text of a configuration file")
 	}
 	if r.ReachableMaxBytes < 0 {
@@ -55,13 +67,16 @@ type ConfigState struct {
 	// ReachableMaxBytes is that of the last ConfigRequest, and 0 before the first. It is sent also when 0, because an
 	// operator of 0.8.0 would not otherwise correct it.
 	ReachableMaxBytes int64 `json:"reachableMaxBytes"`
+	// Replay is that of the last ConfigRequest.
+	Replay ReplayBound `json:"replay,omitzero"`
 	// KnowsKeyMetrics is always true. Without it, an operator of 0.8.0 leaves the metrics of keys out.
 	KnowsKeyMetrics bool `json:"knowsKeyMetrics,omitempty"`
 }
 
 // Reflects reports whether the server has all of a request, so that the request need not be sent.
 func (s *ConfigState) Reflects(r ConfigRequest) bool {
-	return s.Version == ConfigVersion(r.File) && s.ReachableMaxBytes == r.ReachableMaxBytes
+	hasFile := r.OnlyReplay || (s.Version == ConfigVersion(r.File) && s.ReachableMaxBytes == r.ReachableMaxBytes)
+	return hasFile && s.Replay == r.Replay
 }
 
 // Drift is a directive whose running value is not the declared one. Secret values are hidden, and long ones cut.

@@ -131,6 +131,7 @@ const (
 	ReasonResizeRefused = "ResizeRefused"
 
 	// ConfigApplied, Ready, Stalled
+	ReasonAwaitsAOFRewrite = "AwaitsAOFRewrite"
 	ReasonAwaitsBaseBackup = "AwaitsBaseBackup"
 	ReasonDataDoesNotFit   = "DataDoesNotFit"
 	ReasonResizeInfeasible = "ResizeInfeasible"

@@ -579,7 +579,7 @@ func (rp report) readyCondition(d Decision, others []metav1.Condition) metav1.Co
 	}
 	// Pipelines wait for this condition after a change.
 	if c := withReason(others, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonDurabilityReduced,
-		v1alpha1.ReasonDataDoesNotFit, v1alpha1.ReasonResizeInfeasible,
+		v1alpha1.ReasonDataDoesNotFit, v1alpha1.ReasonAwaitsAOFRewrite, v1alpha1.ReasonResizeInfeasible,
 		v1alpha1.ReasonReplacingPods, v1alpha1.ReasonUpdateWaiting, v1alpha1.ReasonConfigPending, v1alpha1.ReasonPrimaryAlone); c != nil {
 		return condition(kind, false, c.Reason, "%s", c.Message)
 	}

@@ -18,8 +18,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/decide/sizing"
@@ -82,10 +85,11 @@ func (p *Plan) Instance(name string) sizing.Instance {
 	return sizing.Instance{Name: name, Volume: p.seen.volume(p.Cluster, name, p.probe)}
 }
 
-// IsBlocked reports whether Kubernetes keeps the cluster from growing, or the archive from shrinking. No event announces
-// the end of that.
+// IsBlocked reports whether Kubernetes keeps the cluster from growing, or the archive or an AOF from shrinking. No event
+// announces the end of that.
 func (p *Plan) IsBlocked() bool {
-	return p.AwaitsBase || (sized.Autoscales(p.Cluster) && !p.CanGrow() && p.Bound.Obstacle != sizing.Ceiling)
+	awaitsFiles := p.AwaitsBase || len(p.AwaitsRewrite) > 0
+	return awaitsFiles || (sized.Autoscales(p.Cluster) && !p.CanGrow() && p.Bound.Obstacle != sizing.Ceiling)
 }
 
 // HasNewBounds reports whether the decision should be taken again, because a probe has found other bounds.
@@ -101,6 +105,19 @@ func (p *Plan) ReachableMaxMemory() int64 {
 		return 0
 	}
 	return p.spec.Plan.MaxMemory(p.Bound.Limit)
+}
+
+// ReplayBound is what an instance's AOF has to meet before the spec's lower limit is applied; zero if it does.
+func (p *Plan) ReplayBound(name string) instance.ReplayBound {
+	// This condition has been false at least since the limit was lowered. Its time is cut to the second.
+	held := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1alpha1.ConditionConfigApplied)
+	if !slices.Contains(p.AwaitsRewrite, name) || p.spec.Paused || held == nil || held.Status != metav1.ConditionFalse {
+		return instance.ReplayBound{}
+	}
+	return instance.ReplayBound{
+		Bytes:           p.spec.Plan.Loadable(cmp.Or(p.spec.Ceiling, p.spec.Floor)),
+		SinceUnixMillis: held.LastTransitionTime.Truncate(time.Second).Add(time.Second).UnixMilli(),
+	}
 }
 
 // Restrain returns what to change of a pod after all: nothing is replaced while a limit is held back, and no working

@@ -166,9 +166,9 @@ func (p *Plan) doesNotFit() decide.Problem {
 }
 
 func (p *Plan) aofDoesNotFit() decide.Problem {
-	return decide.Problem{Reason: v1alpha1.ReasonDataDoesNotFit, Message: fmt.Sprintf(
-		"the AOF still holds deleted keys, and a pod with a memory limit of %s could not load it, so no pod is replaced: "+
-			"run BGREWRITEAOF on %s",
+	return decide.Problem{Reason: v1alpha1.ReasonAwaitsAOFRewrite, Message: fmt.Sprintf(
+		"the AOF still holds deleted keys, and a pod with a memory limit of %s could not load it, so no pod is replaced before "+
+			"a rewrite. A flush since the limit was lowered postpones that, so that it can be undone. Not to wait, run BGREWRITEAOF on %s",
 		p.wantedLimit(), strings.Join(p.AwaitsRewrite, ", "))}
 }
 

@@ -6,9 +6,11 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -64,8 +66,14 @@ func TestALowerLimitWaitsUntilNeitherAOFNorArchiveHasDeletedKeys(t *testing.T) {
 	c.mergeSpec(`{"resources": {"limits": {"memory": "128Mi"}}}`)
 	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonDataDoesNotFit, "or delete keys")
 
-	c.succeeds(server.Del(t.Context(), "large").Err())
-	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonDataDoesNotFit, "run BGREWRITEAOF on demo-1")
+	// A flush that comes after the lower limit may be an accident, so the AOF keeps the keys.
+	c.eventually("the limit is older than the flush", func(o *v1alpha1.LockstepCluster) bool {
+		held := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionConfigApplied)
+		return time.Since(held.LastTransitionTime.Time) > 2*time.Second
+	})
+	c.succeeds(server.FlushAll(t.Context()).Err())
+	c.succeeds(server.Set(t.Context(), "kept", "1", 0).Err())
+	c.says(v1alpha1.ConditionConfigApplied, v1alpha1.ReasonAwaitsAOFRewrite, "run BGREWRITEAOF on demo-1")
 	for n := range 5 { // each change of the spec is one more decision, of which every second one ended the hold
 		c.mergeSpec(fmt.Sprintf(`{"config": {"hz": "%d"}}`, 20+n))
 		c.eventually("the next decision", func(o *v1alpha1.LockstepCluster) bool {
@@ -83,5 +91,24 @@ func TestALowerLimitWaitsUntilNeitherAOFNorArchiveHasDeletedKeys(t *testing.T) {
 	if o.Status.Backup.SizeBase == "" || !firstBase.Before(o.Status.Backup.LastBase) {
 		t.Errorf("a restore would replay the deleted key: %+v", o.Status.Backup)
 	}
+	c.mustHold("demo-1", "kept", "1")
+}
+
+func TestALowerLimitAfterAFlushNeedsNoManualRewrite(t *testing.T) {
+	t.Parallel()
+	spec := v1alpha1.LockstepClusterSpec{Instances: 2}
+	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("512Mi")}
+	c := newCluster(t, spec)
+	c.ready()
+	server := c.clientOf("demo-1")
+	c.succeeds(server.SetRange(t.Context(), "large", 120<<20, "x").Err())
+	c.eventually("the operator knows of the data", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Memory.UsedBytes > 100<<20 })
+	c.succeeds(server.FlushAll(t.Context()).Err())
+	c.succeeds(server.Set(t.Context(), "kept", "1", 0).Err())
+	c.hasWarned("Flushed", `FLUSHALL by user "default"`)
+	c.hasWarned("Flushed", "To undo the flush")
+	c.mergeSpec(`{"resources": {"limits": {"memory": "128Mi"}}}`)
+	c.eventually("the lower limit", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Memory.LimitBytes == 128<<20 })
+	c.ready()
 	c.mustHold("demo-1", "kept", "1")
 }

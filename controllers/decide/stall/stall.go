@@ -39,6 +39,7 @@ const (
 
 // outlooks classifies the reasons. A reason that is not listed needs a person.
 var outlooks = map[string]Outlook{
+	v1alpha1.ReasonAwaitsAOFRewrite:    MayPass, // the servers are at it
 	v1alpha1.ReasonAwaitsBaseBackup:    MayPass, // the archiver is taking it
 	v1alpha1.ReasonCertificatesInvalid: MayPass, // cert-manager has yet to write the Secret
 	v1alpha1.ReasonCredentialMissing:   MayPass, // so has the controller of a secret store

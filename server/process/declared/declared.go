@@ -42,7 +42,13 @@ func (c *Config) Declare(r instance.ConfigRequest, set func(config.Pair) error) 
 	if r.StatusSeq < c.decidedOn {
 		return false
 	}
+	if r.OnlyReplay {
+		c.decidedOn, c.state = r.StatusSeq, new(*c.state)
+		c.state.Replay = r.Replay
+		return true
+	}
 	state := &instance.ConfigState{Version: instance.ConfigVersion(r.File), ReachableMaxBytes: r.ReachableMaxBytes, KnowsKeyMetrics: true}
+	state.Replay = r.Replay
 	c.decidedOn, c.state, c.compared = r.StatusSeq, state, nil
 	parsed, err := config.Parse(r.File)
 	if err != nil {

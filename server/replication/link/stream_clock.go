@@ -14,6 +14,7 @@ type streamClock struct {
 	needed    bool  // an AOF or an archiver has read this server's stream
 	last      int64 // the last timestamp; 0: the stream has none
 	flushed   int64 // when the last retention period began; 0: the AOF has no flush
+	lastFlush int64 // the last flush, also if it has begun no retention period
 	idle      int64 // bytes at the end of the stream that change no data
 	lastWrite int64 // the timestamp before the last write; 0: not known
 	scratch   [streamclock.Size]byte
@@ -99,8 +100,9 @@ func (n *Node) noteFlush() {
 		return
 	}
 	now := n.WallClock()
-	if at := cmp.Or(min(n.time.last, now), now); n.time.flushed == 0 || at > n.retainedUntil()+1000 {
-		n.time.flushed = at
+	n.time.lastFlush = cmp.Or(min(n.time.last, now), now)
+	if n.time.flushed == 0 || n.time.lastFlush > n.retainedUntil()+1000 {
+		n.time.flushed = n.time.lastFlush
 	}
 }
 
@@ -110,6 +112,11 @@ func (n *Node) retainedUntil() int64 {
 
 // RetainsFlushed reports whether the AOF should keep its files, so that a flush can be undone.
 func (n *Node) RetainsFlushed() bool { return n.time.flushed != 0 && n.WallClock() < n.retainedUntil() }
+
+// RetainsFlushedSince is RetainsFlushed for the flushes from a time on, in Unix milliseconds.
+func (n *Node) RetainsFlushedSince(at int64) bool {
+	return n.RetainsFlushed() && n.time.lastFlush >= at
+}
 
 // ForgetFlushes is called when the data from before them is given up.
 func (n *Node) ForgetFlushes() { n.time.flushed = 0 }

@@ -131,8 +131,9 @@ func (l *Log) rewriteIfDue(p aof.Progress) {
 	}
 	needed := l.core.BaseWanted() || !p.Complete || fills
 	// The status reports a failure until a later attempt succeeds, also if the reason for the rewrite has passed.
-	useful := l.logHasGrown(p) || l.core.BaseFailure() != nil
-	if needed || (useful && !l.node.RetainsFlushed() && l.baseFits() && !w.precedence.waitsForCheck(l.host.Now())) {
+	isRoutine := l.logHasGrown(p) || l.core.BaseFailure() != nil
+	useful := (isRoutine && !l.node.RetainsFlushed()) || l.rewriteMeetsBound()
+	if needed || (useful && l.baseFits() && !w.precedence.waitsForCheck(l.host.Now())) {
 		l.host.CancelSnapshot(errBaseGoesFirst)
 		l.core.Rewrite()
 		w.precedence.optional = !needed
