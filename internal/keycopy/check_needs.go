@@ -51,7 +51,7 @@ const blessed = "a value that BLESS protects from eviction (BLESS CLEAR ends tha
 func (c *checker) checkBlessed(ctx context.Context, shard *end) error {
 	var major, minor int
 	if _, err := fmt.Sscanf(shard.before["redis_version"], "%d.%d", &major, &minor); err != nil || major*100+minor < 812 {
-		return nil //nolint:nilerr // a server that hides its version is already among what is not checked
+		return nil // a server that hides its version is already among what is not checked
 	}
 	for _, db := range shard.databases {
 		if err := c.scanBlessed(ctx, shard, db); err != nil {

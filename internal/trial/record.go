@@ -45,6 +45,9 @@ func (t *trial) record(ctx context.Context, r *recording, before sourceState) (e
 	if err != nil {
 		return err
 	}
+	if err := r.first.findUnsupported(ctx); err != nil {
+		return err
+	}
 	if err := t.follow(ctx, r); err != nil {
 		return err
 	}

@@ -2,11 +2,14 @@ package trial
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"io"
 	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 	"github.com/lockstep-db/lockstep/server/disk/snapshot"
 	"github.com/lockstep-db/lockstep/server/net/resp"
 )
@@ -29,6 +32,21 @@ type recordedSnapshot struct {
 func (s *recordedSnapshot) preview() snapshot.Preview {
 	preview, _ := snapshot.Peek(s.reader())
 	return preview
+}
+
+// findUnsupported returns an *rdb.UnsupportedTypeError if the snapshot holds what Lockstep cannot store, and otherwise nil.
+// Other faults are left to the load, which explains them.
+func (s *recordedSnapshot) findUnsupported(ctx context.Context) error {
+	for reader := rdb.NewReader(s.reader()); ctx.Err() == nil; {
+		record, err := reader.Next()
+		if _, unsupported := errors.AsType[*rdb.UnsupportedTypeError](err); unsupported {
+			return err
+		}
+		if err != nil || record.Kind == rdb.KindEnd {
+			return nil
+		}
+	}
+	return ctx.Err()
 }
 
 // recording is all that a trial takes from the source.

@@ -49,7 +49,7 @@ func (t *trial) replayAndCompare(ctx context.Context, r *recording) error {
 	}
 	// There is nothing to compare, but the second snapshot still shows all other obstacles.
 	t.report.RefusedSnapshot = &Refusal{Detail: reasonOf(err, r.first.file.Name())}
-	_, err = t.readSecond(ctx, r, nothingToCompare{})
+	_, err = t.readSnapshot(ctx, comparing, &r.second, nothingToCompare{})
 	return err
 }
 
@@ -83,7 +83,7 @@ func (t *trial) compare(ctx context.Context, r *recording, keyspace *store.Keysp
 	}
 	memory := int64(keyspace.MemoryStats().Used())
 	c := newComparison(keyspace, libraries, moment.Add(time.Second).UnixMilli())
-	complete, err := t.readSecond(ctx, r, c)
+	complete, err := t.readSnapshot(ctx, comparing, &r.second, c)
 	if complete {
 		c.allowFlush(r.nextCommand(), db)
 		t.report.Compared = c.finish()
@@ -92,16 +92,20 @@ func (t *trial) compare(ctx context.Context, r *recording, keyspace *store.Keysp
 	return err
 }
 
-// readSecond shows the second snapshot to visit, and notes what Lockstep cannot take of it.
-func (t *trial) readSecond(ctx context.Context, r *recording, visit keycopy.SnapshotVisitor) (complete bool, _ error) {
+const comparing = "5/5 Comparing with the second snapshot"
+
+// readSnapshot shows a snapshot to visit, and notes what Lockstep cannot take of it.
+func (t *trial) readSnapshot(
+	ctx context.Context, step string, s *recordedSnapshot, visit keycopy.SnapshotVisitor,
+) (complete bool, _ error) {
 	counting := &countingVisitor{SnapshotVisitor: visit}
-	t.progress.begin("5/5 Comparing with the second snapshot", func() string {
-		return fmt.Sprintf("%s of about %s", count(counting.keys.Load()), counted(r.second.keys, "key"))
+	t.progress.begin(step, func() string {
+		return fmt.Sprintf("%s of about %s", count(counting.keys.Load()), counted(s.keys, "key"))
 	})
-	found, err := keycopy.CheckSnapshot(ctx, r.second.file, counting)
+	found, err := keycopy.CheckSnapshot(ctx, s.file, counting)
 	t.report.noteSnapshot(found)
 	if _, unknown := errors.AsType[*rdb.UnsupportedTypeError](err); unknown { // of a kind that cannot even be skipped
-		t.report.RefusedSnapshot = &Refusal{Detail: reasonOf(err, r.second.file.Name())}
+		t.report.RefusedSnapshot = &Refusal{Detail: reasonOf(err, s.file.Name())}
 		return false, nil
 	}
 	if err == nil {

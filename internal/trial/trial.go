@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"io"
 	"os"
 	"sync"
@@ -14,6 +15,7 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/uplink"
 	"github.com/lockstep-db/lockstep/internal/keycopy"
+	"github.com/lockstep-db/lockstep/server/disk/rdb"
 )
 
 // Permissions are the ACL rules that the source's user needs.
@@ -117,10 +119,17 @@ func (t *trial) steps(ctx context.Context) error {
 	if !before.replica {
 		t.progress.say("A fork pauses a primary's clients briefly, so a replica is the better source.")
 	}
-	if err := t.record(ctx, r, before); err != nil {
+	err = t.record(ctx, r, before)
+	t.source.close()
+	if refusal, unsupported := errors.AsType[*rdb.UnsupportedTypeError](err); unsupported {
+		// Nothing could be compared, so neither the wait nor a second snapshot would tell more.
+		t.report.RefusedSnapshot = &Refusal{Detail: refusal.Error()}
+		_, err = t.readSnapshot(ctx, "Listing what Lockstep cannot take", &r.first, nothingToCompare{})
 		return err
 	}
-	t.source.close()
+	if err != nil {
+		return err
+	}
 	if t.Keep {
 		t.keep(ctx, r)
 	}

@@ -140,8 +140,9 @@ func TestAnObstacleHidesNoOther(t *testing.T) {
 		s := start(t, "redis88")
 		s.run("ARSET readings 0 a\nARLEN readings\nARSET more 0 a")
 		s.Must("picky", "FUNCTION", "LOAD", unloadable)
-		report := s.try(nil)
-		expect(t, report, trial.Different, "nothing was compared", "an array (2 found)", `"readings"`, `"more"`,
+		report := s.try(nil, forLong)
+		expect(t, report, trial.Different, "made 1 snapshot,", "Delete the keys that", "nothing was compared",
+			"an array (2 found)", `"readings"`, `"more"`,
 			"ARSET (2 calls)", "ARLEN (1 call)", `library "picky"`)
 		mustNotName(t, report, "readings", "picky")
 	})
@@ -156,6 +157,19 @@ func TestAnObstacleHidesNoOther(t *testing.T) {
 			"1 difference in 2 keys", `"lost": only the source has it`)
 		mustNotName(t, report, "readings", "lost")
 	})
+}
+
+func TestTheSpecHasWhatOnlyTheStreamAndTheSettingsShow(t *testing.T) {
+	t.Parallel()
+	s := start(t, rig.Redis, "--databases", "32", "--maxmemory", "200mb", "--maxmemory-policy", "allkeys-lru")
+	s.run("ACL SETUSER jobs on >p ~queue:* +@list")
+	report := s.try(nil)
+	expect(t, report, trial.Same, `config: {maxmemory-policy: "allkeys-lru", databases: "32"}`, "memory: 512Mi", `{name: "jobs"`)
+	mustNotName(t, report, "jobs", "queue")
+
+	s.run("ACL SETUSER default -config|get")
+	report = s.try(steps{following: func() { s.run("SELECT 20\nRPUSH jobs x\nLPOP jobs\nSELECT 0") }})
+	expect(t, report, trial.Same, `config: {maxmemory-policy: "allkeys-lru", databases: "21"}`, "allow +config|get")
 }
 
 func mustNotName(t *testing.T, report trial.Report, names ...string) {
