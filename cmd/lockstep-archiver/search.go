@@ -26,6 +26,7 @@ func newSearchCommand() *cobra.Command {
 	read.registerSet(cmd)
 	keyFlags(cmd, &q.Keys)
 	f := cmd.Flags()
+	names := f.StringArray(control.FlagKey, nil, "the `name` of a key, in which no character is special; may be repeated")
 	f.StringSliceVar(&q.Commands, control.FlagCommand, nil, "only these commands, as replicas get them")
 	since := f.String(control.FlagSince, "24h", "where to begin: a time, or a period before the end such as 2h or 7d")
 	f.String(control.FlagUntil, "", "where to end: a time, or a period before now (default: the end of the archive)")
@@ -35,6 +36,9 @@ func newSearchCommand() *cobra.Command {
 	f.BoolVar(&q.Values, control.FlagValues, false, "show each write with its arguments; long ones are cut")
 	asJSON := f.Bool(control.FlagJSON, false, "print JSON")
 	cmd.RunE = func(*cobra.Command, []string) error {
+		for _, name := range *names {
+			q.Patterns = append(q.Patterns, control.PatternOf(name))
+		}
 		if err := completeQuery(cmd, &q, *since); err != nil {
 			return err
 		}

@@ -147,8 +147,7 @@ func (k Keys) CheckPatterns(shown []control.Write, total int64) (warnings []stri
 		}
 		text := fmt.Sprintf("no write of this period names a key that matches %.200s", printable([]byte(pattern)))
 		if strings.Contains(pattern, "[") && !strings.Contains(pattern, `\`) {
-			literal := strings.NewReplacer("[", `\[`, "]", `\]`).Replace(pattern)
-			text += fmt.Sprintf("; if the brackets are a part of the name, give --%s '%.200s'", control.FlagMatch, literal)
+			text += fmt.Sprintf("; if the brackets are a part of the name, give --%s in place of --%s", control.FlagKey, control.FlagMatch)
 		}
 		warnings = append(warnings, text)
 	}

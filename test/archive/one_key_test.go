@@ -43,6 +43,8 @@ func TestAKeyThatWasOverwrittenTwiceGetsItsLastGoodValue(t *testing.T) {
 	c.Must("120", "GET", "price")
 
 	l.says("search --match price --command SET --limit 1 --latest --values", "SET price 0\n", "Only the last one is shown")
+	l.says("search --key price --command SET", "SET price\n")
+	l.says("search --key pric[e]", "0 writes match")
 	l.says("search --match price --command SET --limit 2", "SET price\n", "Only the first 2 are shown", "add --values")
 	l.says("search --match price --command SET "+until+" --limit 0", "2 writes match")
 	l.says("search --match price --command SET --since 1h --until 1ms", "3 writes match")

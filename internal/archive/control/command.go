@@ -7,6 +7,7 @@ package control
 
 import (
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -104,6 +105,7 @@ const (
 	// is reached with the login and the encryption of FlagInto.
 	FlagSetAside = "set-aside"
 
+	FlagKey     = "key"     // of a search: the name of a key, in place of a pattern; may be repeated
 	FlagMatch   = "match"   // a pattern of keys, as for SCAN; may be repeated
 	FlagDB      = "db"      // only this database
 	FlagCommand = "command" // search: a command's name; may be repeated
@@ -162,4 +164,9 @@ func Arg(flag, value string) string { return "--" + flag + "=" + value }
 // so it never writes into the archive that it was restored from.
 func ArchiveName(created time.Time, uid string) string {
 	return created.UTC().Format("20060102T150405Z") + "-" + uid
+}
+
+// PatternOf returns the value of FlagMatch that matches only one key.
+func PatternOf(key string) string {
+	return strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`, "]", `\]`).Replace(key)
 }

@@ -73,7 +73,7 @@ type query struct {
 	storeFlags
 	from, image, login, set, setAside      string
 	archive, history, since, until, backup string
-	match, commands                        []string
+	match, keys, commands                  []string
 	db, limit                              int
 	beforeFlush, dryRun, replace, shift    bool
 	allowEviction, values, latest          bool
@@ -88,6 +88,9 @@ func (q *query) args() (args []string) {
 		}
 	}
 	add(control.FlagMatch, q.match...)
+	for _, key := range q.keys {
+		add(control.FlagMatch, control.PatternOf(key))
+	}
 	add(control.FlagCommand, q.commands...)
 	for _, f := range []struct{ flag, value, unset string }{
 		{control.FlagArchive, q.archive, ""}, {control.FlagHistory, q.history, ""}, {control.FlagBackup, q.backup, ""},
@@ -143,6 +146,7 @@ func (p *plugin) archivesCommand() *cobra.Command {
 func (p *plugin) searchCommand() *cobra.Command {
 	cmd, q := p.readerVerb("search NAME", control.CommandSearch, "Find writes in the archive by key, command and time",
 		"search demo --match 'user:*' --command DEL --since 2h", "search demo --match price --since 2h --values   # the history of one key")
+	cmd.Flags().StringArrayVar(&q.keys, "key", nil, "name of a key, in which no character is special; may be repeated")
 	cmd.Flags().StringArrayVar(&q.commands, "command", nil, "name of a command, such as DEL; may be repeated")
 	cmd.Flags().StringVar(&q.since, "since", "", "a time, or how long before the archive's end, such as 2h")
 	cmd.Flags().IntVar(&q.limit, "limit", 0, "how many writes to show")
