@@ -19,6 +19,10 @@ import (
 func (p *plugin) restoreEither(ctx context.Context, name string, o restoreOptions) error {
 	var source *v1alpha1.LockstepShardSet
 	fromURL := strings.Contains(o.from, "://")
+	if !fromURL && strings.Contains(o.from, "/") {
+		return errors.New("--from names a cluster of this namespace, or a URL. For a cluster of another namespace, give the URL of its " +
+			"archive with --source-name, --archive and --credentials-secret: see docs/backup-recovery.md")
+	}
 	if o.from != "" && !fromURL {
 		source = p.setNamed(ctx, o.from)
 	}
