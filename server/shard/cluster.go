@@ -279,4 +279,4 @@ func (n *Node) cmdHelp(c *command.Call) {
 }
 
 // Scan runs CLUSTERSCAN.
-func (n *Node) Scan(c *command.Call) { c.ScanSlots(n.process, n.serves) }
+func (n *Node) Scan(c *command.Call) { c.ScanSlots(n.serves) }

@@ -2,7 +2,6 @@ package shard
 
 import (
 	"maps"
-	"math/rand/v2"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -29,9 +28,6 @@ type Node struct {
 	// lenient: the shard has all slots, and serves clients that know nothing of them.
 	lenient   bool
 	crossSlot map[string]int64 // what only that has allowed, by command
-
-	// process tells this run of the server from all others, for the cursors of CLUSTERSCAN.
-	process uint64
 
 	// Of a fixed map.
 	probes   map[slots.Address]*probe
@@ -71,8 +67,7 @@ type Dialer interface {
 
 // New returns a node that has neither slots nor a map.
 func New(host Host) *Node {
-	return &Node{host: host, process: rand.Uint64(), crossSlot: map[string]int64{},
-		probes: map[slots.Address]*probe{}, replicas: map[slots.Address]*peer{}}
+	return &Node{host: host, crossSlot: map[string]int64{}, probes: map[slots.Address]*probe{}, replicas: map[slots.Address]*peer{}}
 }
 
 // Close ends the connections to other nodes.

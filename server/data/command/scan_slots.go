@@ -21,8 +21,8 @@ const (
 
 var slotCursor = regexp.MustCompile(`^([^-{}]+)-\{[^{}]+\}-(\d+)$`)
 
-// ScanSlots runs CLUSTERSCAN in a shard that serves the cursor's slot. process tells this run of the server from all others.
-func (c *Call) ScanSlots(process uint64, serves func(slots.Slot) bool) {
+// ScanSlots runs CLUSTERSCAN in a shard that serves the cursor's slot.
+func (c *Call) ScanSlots(serves func(slots.Slot) bool) {
 	o, ok := parseScan(c, 2)
 	if !ok {
 		return
@@ -43,8 +43,8 @@ func (c *Call) ScanSlots(process uint64, serves func(slots.Slot) bool) {
 		for o.slots.Last < wanted.Last && serves(o.slots.Last+1) {
 			o.slots.Last++
 		}
-		// A position holds only in this process's table, and only for the slots that the earlier pages have covered.
-		fingerprint := strconv.FormatUint(process+uint64(o.slots.Last), 36)
+		// A position holds only for the slots that the earlier pages have covered.
+		fingerprint := strconv.Itoa(int(o.slots.Last) + 1)
 		position, isNumber := parseCursor(cursor[2])
 		if !isNumber || string(cursor[1]) != fingerprint {
 			position = 0
@@ -74,13 +74,17 @@ func (c *Call) replyEmptyPage(next string) {
 }
 
 func (c *Call) replySlotPage(o scanOptions, fingerprint string, position uint64, lastWanted slots.Slot) {
+	it, ok := c.resume(position)
+	if !ok {
+		return
+	}
 	c.left.separate = true
 	mark := c.Out.Mark()
-	position, keys := c.scanPage(position, o)
+	position, keys := c.scanPage(it.position, o)
 	next := "0"
 	switch {
 	case position != 0:
-		next = cursorAt(fingerprint, o.slots.First, position)
+		next = cursorAt(fingerprint, o.slots.First, it.cursor(position))
 	case o.slots.Last < lastWanted:
 		next = cursorAt("0", o.slots.Last+1, 0)
 	}
