@@ -124,5 +124,6 @@ func TestAnnotationsAndReasons(t *testing.T) {
 	then := shown(root)
 	delete(then, "ChecksUnsupported") // only servers before 0.4.0 gave that reason
 	delete(then, "InstanceMissing")   // and only the operator 0.6.0 this one
+	delete(then, "NeverClosed")       // such clusters are closed now
 	then.keptIn(t, shown(present))
 }
