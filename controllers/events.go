@@ -174,7 +174,7 @@ func flushInWords(c *v1alpha1.LockstepCluster, name string, flush instance.Flush
 		undo = "The cluster has neither an archive nor volumes from which to undo that"
 	default:
 		undo = fmt.Sprintf("There is no archive, but the AOF keeps the keys for a while. To undo the flush, follow "+
-			"docs/volume-recovery.md now, which begins with: kubectl exec -n %s %s -- lockstep-server check /data", c.Namespace, name)
+			"docs/backup-recovery.md now, which begins with: kubectl exec -n %s %s -- lockstep-server check /data", c.Namespace, name)
 	}
 	return fmt.Sprintf("%s at %s: %s. %s", name, time.UnixMilli(flush.UnixMillis).UTC().Format(time.RFC3339), flush.What, undo)
 }

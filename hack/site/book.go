@@ -53,7 +53,7 @@ func (b *book) addManual() error {
 	part := ""
 	for _, l := range b.pages[manualIndex].links {
 		if b.pages[l.file] != nil {
-			continue // the answers to frequent questions link to the same pages again
+			continue // a page is in the navigation once, however often the index links to it
 		}
 		if l.row != part {
 			part = l.row

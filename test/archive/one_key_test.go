@@ -21,7 +21,7 @@ func (l location) says(args string, texts ...string) string {
 	return string(out)
 }
 
-// The steps are those of "Get one key back" in docs/backup-recovery.md.
+// The steps are those of "Get an overwritten key back" in docs/backup-recovery.md.
 func TestAKeyThatWasOverwrittenTwiceGetsItsLastGoodValue(t *testing.T) {
 	t.Parallel()
 	source, l := startServer(t), newDirectory(t)

@@ -11,7 +11,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/rig"
 )
 
-// getOneKeyBack follows "Get one key back" in docs/backup-recovery.md.
+// getOneKeyBack follows "Get an overwritten key back" in docs/backup-recovery.md.
 func (c *cluster) getOneKeyBack() {
 	c.t.Helper()
 	program, kubeconfig := rig.Program(c.t, "kubectl-lockstep"), c.forwardingKubeconfig()

@@ -24,6 +24,7 @@ func chartPage(t *testing.T, m *markdown) {
 		m.table("value", "default", "description")
 		describeValues(t, m, "", document.Content[0])
 	}
+	describeFlags(t, m)
 }
 
 // describeValues writes a row for each leaf, and for each mapping that a "# --" comment describes as a whole.

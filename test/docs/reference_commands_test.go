@@ -12,30 +12,17 @@ import (
 func commandsPage(t *testing.T, m *markdown) {
 	client := servertest.Start(t).Client(t)
 	commands := fields(client.Do("COMMAND", "DOCS"))
-	for _, doc := range maps.Clone(commands) {
-		maps.Copy(commands, fields(fields(doc)["subcommands"]))
-	}
-	categories := map[any][]string{}
-	for _, category := range client.Do("ACL", "CAT").([]any) {
-		for _, name := range client.Do("ACL", "CAT", category.(string)).([]any) {
-			categories[name] = append(categories[name], "@"+category.(string))
-		}
-	}
-	groups := map[string][][]string{}
+	groups := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(commands)) {
-		doc := fields(commands[name])
-		group, _ := doc["group"].(string)
-		summary, _ := doc["summary"].(string)
-		groups[group] = append(groups[group], []string{code(strings.ToUpper(strings.ReplaceAll(name, "|", " "))), plain(summary), code(categories[name]...)})
+		group, _ := fields(commands[name])["group"].(string)
+		groups[group] = append(groups[group], strings.ToUpper(name))
 	}
 	m.paragraph("# Commands")
-	m.paragraph("What the server answers to `COMMAND DOCS`, which also has the arguments. See [the differences from Redis and Valkey](differences.md).")
+	m.paragraph("`COMMAND DOCS NAME` describes a command with its arguments and subcommands, and `ACL CAT` lists the categories. " +
+		"See [the differences from Redis and Valkey](differences.md).")
+	m.table("group", "commands")
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
-		m.paragraph("## " + group)
-		m.table("command", "summary", "ACL categories")
-		for _, row := range groups[group] {
-			m.row(row...)
-		}
+		m.row(group, code(groups[group]...))
 	}
 }
 

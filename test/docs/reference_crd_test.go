@@ -20,6 +20,22 @@ var kubernetesFields = []string{
 	"conditions", "namespaceSelector", "podSelector", "ipBlock", "imagePullSecrets",
 }
 
+// sameAs are the objects that have the fields of another one, which the page describes.
+var sameAs = map[string]string{
+	"spec.services.readOnly":     "spec.services.readWrite",
+	"spec.networkPolicy.metrics": "spec.networkPolicy.clients",
+	"spec.standby.tls":           "spec.bootstrap.replicaOf.tls",
+}
+
+func anchor(path string) string { return strings.ToLower(strings.ReplaceAll(path, ".", "")) }
+
+// operatorsOwn are the fields of the status that only the operator reads. kubectl explain describes them.
+var operatorsOwn = strings.Fields(`
+	accepted access ancestors failover hibernated imageWithoutAOF leaseMillis lossBound memoryPlan previousReplicationID
+	previousValidThrough primaryBootID primaryInstanceID problems selector slotFloor staleBelowOffset voters
+	lastMove nextOrdinal restored retry size.fallbackUntil
+`)
+
 func crdPage(plural, hint string) func(*testing.T, *markdown) {
 	return func(t *testing.T, m *markdown) {
 		var crd apiextensions.CustomResourceDefinition
@@ -45,19 +61,24 @@ func describeObject(m *markdown, path string, s schema) {
 	m.table("field", "type", "default", "description")
 	var nested []string
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		if slices.Contains(operatorsOwn, strings.TrimPrefix(path+"."+name, "status.")) {
+			continue
+		}
 		field := s.Properties[name]
 		kind, fallback := typeOf(field), ""
 		switch inner := element(field).Properties; {
 		case len(inner) == 0:
 		case name == "template":
 			kind = "[object](lockstepcluster.md#spec)"
+		case sameAs[path+"."+name] != "":
+			kind = fmt.Sprintf("[%s](#%s)", kind, anchor(sameAs[path+"."+name]))
 		case slices.Contains(kubernetesFields, name):
 			kind += ", as in Kubernetes"
-		case strings.HasSuffix(name, "Secret"):
+		case strings.HasSuffix(name, "Secret"), strings.HasPrefix(path, "status."):
 			kind += " with " + code(slices.Sorted(maps.Keys(inner))...)
 		default:
 			nested = append(nested, name)
-			kind = fmt.Sprintf("[%s](#%s)", kind, strings.ToLower(strings.ReplaceAll(path, ".", "")+name))
+			kind = fmt.Sprintf("[%s](#%s)", kind, anchor(path+name))
 		}
 		if field.Default != nil {
 			fallback = literal(*field.Default)

@@ -71,10 +71,14 @@ func apiConstants(t *testing.T, prefix string) (found []constant) {
 	return found
 }
 
+// bookkeeping are the annotations that only the operator and the plugin write and read.
+var bookkeeping = strings.Fields(`
+	revision generation made-for growth config-hash seed watch-backup-until adopting template created-by restored-from restored-for
+`)
+
 func conditionsPage(t *testing.T, m *markdown) {
-	m.paragraph("# Conditions, labels and annotations")
-	m.paragraph("`Ready`, `Reconciling` and `Stalled` follow the conventions of kstatus. " +
-		"[Reasons and remedies](reasons.md) says what to do.")
+	m.paragraph("## Conditions")
+	m.paragraph("`Ready`, `Reconciling` and `Stalled` follow the conventions of kstatus.")
 	m.table("condition", "true means")
 	conditions := apiConstants(t, "Condition")
 	slices.SortFunc(conditions, func(a, b constant) int { return strings.Compare(a.value, b.value) })
@@ -109,6 +113,9 @@ func conditionsPage(t *testing.T, m *markdown) {
 		m.paragraph("## " + kind + "s")
 		m.table("key", "meaning")
 		for _, c := range apiConstants(t, kind) {
+			if slices.Contains(bookkeeping, strings.TrimPrefix(c.value, "lockstep.dev/")) {
+				continue
+			}
 			m.row(code(c.value), strings.NewReplacer(spellings...).Replace(plain(strings.TrimPrefix(c.comment, c.name))))
 		}
 	}
@@ -150,9 +157,9 @@ func metricsPage(t *testing.T, m *markdown) {
 
 var metricName = regexp.MustCompile(`^lockstep_\w+_(total|seconds|bytes)$`)
 
-func flagsPage(t *testing.T, m *markdown) {
-	m.paragraph("# Flags of the operator")
-	m.paragraph("The chart sets most of them from its [values](chart-values.md), and passes `extraArgs` on.")
+func describeFlags(t *testing.T, m *markdown) {
+	m.paragraph("## Flags of the operator")
+	m.paragraph("The chart sets most of them from its values, and passes `extraArgs` on.")
 	m.table("flag", "default", "description")
 	units := strings.NewReplacer(`"`, "", " * time.Second", "s", " * time.Minute", "m", "getenv(", "$", ")", "")
 	for _, call := range nodes[*ast.CallExpr](t, "cmd/lockstep-operator") {

@@ -137,7 +137,7 @@ func TestTheSiteFindsWhatOperatorsType(t *testing.T) {
 		"NOREPLICAS":      "docs/troubleshooting.html#noreplicas",
 		"hot key":         "docs/troubleshooting.html#hot-keys",
 		"overwritten key": "overwritten-key",
-		"ElastiCache":     "elasticache",
+		"ElastiCache":     "docs/moving-in.html#copy-the-keys",
 	} {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 		document, err := exec.CommandContext(ctx, "chromium", "--headless", "--no-sandbox", "--user-data-dir="+t.TempDir(),

@@ -1,6 +1,7 @@
 package docs
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,10 +23,12 @@ var needNobody = strings.Fields(`
 	NotChecked Repairing Repaired BelowCeiling Growing
 `)
 
-// entries returns the names in the first cells of a page's tables.
-func entries(t *testing.T, page string) (names []string) {
+// entries returns the names in the first cells of the tables of conditions.md, from one heading to another.
+func entries(t *testing.T, from, to string) (names []string) {
 	t.Helper()
-	for _, cell := range regexp.MustCompile(`(?m)^\|[^|]*`).FindAll(read(t, repository, page), -1) {
+	_, rest, _ := bytes.Cut(read(t, repository, "docs/reference/conditions.md"), []byte("\n## "+from+"\n"))
+	sections, _, _ := bytes.Cut(rest, []byte("\n## "+to+"\n"))
+	for _, cell := range regexp.MustCompile(`(?m)^\|[^|]*`).FindAll(sections, -1) {
 		for _, name := range regexp.MustCompile("`(\\w+)`").FindAllSubmatch(cell, -1) {
 			names = append(names, string(name[1]))
 		}
@@ -34,12 +37,12 @@ func entries(t *testing.T, page string) (names []string) {
 }
 
 func TestEveryReasonThatNeedsActionHasARemedy(t *testing.T) {
-	explained := entries(t, "docs/reference/reasons.md")
+	explained := entries(t, "Stalled immediately", "Conditions")
 	var reasons []string
 	for _, reason := range apiConstants(t, "Reason") {
 		reasons = append(reasons, reason.value)
 		if !slices.Contains(explained, reason.value) && !slices.Contains(needNobody, reason.value) {
-			t.Errorf("no row of docs/reference/reasons.md begins with `%s`: add one with the remedy, or add the reason to needNobody",
+			t.Errorf("no row of docs/reference/conditions.md begins with `%s`: add one with the remedy, or add the reason to needNobody",
 				reason.value)
 		}
 	}
@@ -51,14 +54,14 @@ func TestEveryReasonThatNeedsActionHasARemedy(t *testing.T) {
 }
 
 func TestEveryPhaseIsExplained(t *testing.T) {
-	explained := entries(t, "docs/reference/phases.md")
+	explained := entries(t, "Phases", "Stalled immediately")
 	phases := apiConstants(t, "Phase")
 	if len(phases) == 0 {
 		t.Fatal("found no phases; has their form changed?")
 	}
 	for _, phase := range phases {
 		if !slices.Contains(explained, phase.value) {
-			t.Errorf("no row of docs/reference/phases.md begins with `%s`", phase.value)
+			t.Errorf("no row of docs/reference/conditions.md#phases begins with `%s`", phase.value)
 		}
 	}
 }
