@@ -78,7 +78,8 @@ var creations = []struct {
 	{"an interval in days is no duration", cluster("consistencyChecks: {interval: 7d}"), "between 1m and 720h"},
 
 	{"an image reference with a space is refused", cluster(`image: "lockstep:1 "`), "without spaces around it"},
-	{"an unknown pull policy names the others", cluster("imagePullPolicy: Sometimes"), `supported values: "Always", "IfNotPresent", "Never"`},
+	{"an unknown pull policy names the others", cluster("imagePullPolicy: Sometimes"),
+		`supported values: "Always", "IfNotPresent", "Never"`},
 
 	{"claims that are neither kept nor deleted do not exist", cluster("storage: {whenDeleted: Archive}"), `supported values: "Retain", "Delete"`},
 	{"storage of a size is allowed", cluster("storage: {size: 10Gi}"), ""},
@@ -180,7 +181,8 @@ var creations = []struct {
 	{"a second line does not smuggle in a directive", cluster(`config: {timeout: "0\nport 7000"}`), "must_be_a_single_line"},
 	{"a directive's name with a space does not smuggle in another", cluster(`config: {"timeout 0": "1"}`), "written in lower case letters"},
 
-	{"a service of an unknown type names the others", cluster("services: {readWrite: {type: ExternalName}}"), `supported values: "ClusterIP", "NodePort", "LoadBalancer"`},
+	{"a service of an unknown type names the others", cluster("services: {readWrite: {type: ExternalName}}"),
+		`supported values: "ClusterIP", "NodePort", "LoadBalancer"`},
 	{"a load balancer with annotations is allowed", cluster("services: {readWrite: {type: LoadBalancer, annotations: {a.b/c: d}}}"), ""},
 	{"the operator's labels are not the user's", cluster("monitoring: {podLabels: {lockstep.dev/role: primary}}"), "the operator sets those"},
 	{"one name may be watched in two databases", cluster("monitoring: {keys: [{name: a}, {name: a, database: 1}]}"), ""},

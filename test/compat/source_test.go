@@ -89,7 +89,9 @@ func TestWhatTheCodeDeclares(t *testing.T) {
 				}
 				return s
 			}
-			declared(lastRelease(t).source(t)).keptIn(t, declared(present))
+			then := declared(lastRelease(t).source(t))
+			delete(then, "instance.PathResize in server") // the operator of 0.8.0 sends that order only to older servers
+			then.keptIn(t, declared(present))
 		})
 	}
 }
