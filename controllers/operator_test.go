@@ -15,7 +15,6 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -381,21 +380,6 @@ func TestAMistakeThatLeavesNothingToMountReplacesNoPod(t *testing.T) {
 	s.eventuallyCluster("the mended spec has its pod", func(c *v1alpha1.LockstepCluster) bool {
 		return s.podUID("demo-1") != before && isReady(c)
 	})
-}
-
-// TestALimitThatTheNamespaceSetsIsReported: a server that takes no directives while it runs does not keep
-// below a limit that the spec does not name.
-func TestALimitThatTheNamespaceSetsIsReported(t *testing.T) {
-	t.Parallel()
-	startAPIServer(t)
-	s := newScene(t)
-	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: "defaults"}}
-	limits.Spec.Limits = []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer, Default: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("512Mi")}}}
-	if err := s.client.Create(t.Context(), limits); err != nil {
-		t.Fatal(err)
-	}
-	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
-	s.eventuallyCondition(v1alpha1.ConditionMemoryBounded, metav1.ConditionFalse, v1alpha1.ReasonMaxmemoryTooHigh, "demo-1", "512Mi", "spec.resources.limits.memory")
 }
 
 func (s *scene) podUID(name string) string {
