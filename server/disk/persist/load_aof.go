@@ -36,7 +36,7 @@ func (l *Loader) loadWithLog(done func(error)) {
 		}
 		l.foundAOF(found, err, func(err error) {
 			isIntact := l.core.Intact() && err == nil
-			if isIntact && (left.Orderly || l.aof.Where().Receipt().IsCoveredBy(l.node.History().ID, l.node.Offset())) {
+			if isIntact && (left.Orderly || l.aof.HasAllAcknowledged()) {
 				l.node.LostNothing()
 			}
 			done(err)

@@ -76,7 +76,7 @@ type Log struct {
 type opened struct {
 	files   *aof.Log // nil: the Core has no Log
 	lock    *durable.Lock
-	receipt *aof.Receipt // nil while files is
+	receipt *aof.Receipt // opened with the lock
 	once    bool         // appendonly is no, and BGREWRITEAOF has asked for files with the present data
 
 	buffered    bool  // as the Core has last said
@@ -142,13 +142,15 @@ func (l *Log) Open(find func(aof.Where) (*aof.Stored, error), then func(*aof.Sto
 	l.whenFree(func() {
 		lock, err := lockFiles(where)
 		var found *aof.Stored
+		var receipt *aof.Receipt
 		if err == nil {
+			receipt = where.OpenReceipt()
 			found, err = find(where)
 		}
 		taken := make(chan struct{})
 		l.host.Post(func() {
 			close(taken)
-			l.lock = lock
+			l.lock, l.receipt = lock, receipt
 			then(found, err)
 		})
 		select {
@@ -158,9 +160,15 @@ func (l *Log) Open(find func(aof.Where) (*aof.Stored, error), then func(*aof.Sto
 		select {
 		case <-taken:
 		default: // the event loop has ended
+			receipt.Close()
 			lock.Release()
 		}
 	})
+}
+
+// HasAllAcknowledged reports whether the loaded data has all that an earlier process has acknowledged as a replica.
+func (l *Log) HasAllAcknowledged() bool {
+	return l.receipt.IsCoveredBy(l.node.History().ID, l.node.Offset())
 }
 
 // Find looks at the files as they are, without their lock or their shared memory.
@@ -204,7 +212,7 @@ func (l *Log) newFiles(found *aof.Stored) *aof.Log {
 }
 
 func (l *Log) start(found *aof.Stored) aof.Position {
-	l.files, l.receipt = l.newFiles(found), l.Where().Receipt()
+	l.files = l.newFiles(found)
 	return l.core.OpenLog(queue{l})
 }
 
@@ -301,15 +309,13 @@ func (l *Log) switchedOn(found *aof.Stored, err error) {
 // switchOff closes and unlocks the files in the background, since both may wait for the disk.
 func (l *Log) switchOff() {
 	l.core.CloseLog()
-	if l.On() {
-		l.receipt.Close()
-	}
-	files, lock, closing := l.files, l.lock, make(chan struct{})
+	files, lock, receipt, closing := l.files, l.lock, l.receipt, make(chan struct{})
 	l.opened, l.closing = opened{rewrite: l.rewrite.outcome()}, closing
 	l.o.Background.Go(func() {
 		if files != nil {
 			_ = files.Close() // nothing in it is needed any more
 		}
+		receipt.Close()
 		lock.Release()
 		lock.AwaitFree(l.o.Context) // a rewrite that was under way has a share
 		close(closing)
@@ -358,11 +364,12 @@ func (l *Log) Drain() {
 // Close makes everything durable when the server exits. It fails if acknowledged writes are not on the disk.
 func (l *Log) Close() error {
 	defer l.lock.Release()
+	l.receipt.Close()
+	l.receipt = nil
 	if !l.On() {
 		return nil
 	}
 	defer l.core.CloseLog()
-	defer l.receipt.Close()
 	before, complete, unfiled := l.files.Progress(), l.core.LogIsComplete(), l.core.Unfiled()
 	switch err := l.files.Close(); {
 	case err == nil:
