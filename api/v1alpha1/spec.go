@@ -522,6 +522,14 @@ type SchedulingSpec struct {
 	// +optional
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
 
+	// drainTaints are the keys of further taints that announce a drain, so that the primary leaves such a node. Those of Cluster
+	// Autoscaler, Karpenter, GKE and the AWS Node Termination Handler always count.
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=317
+	// +optional
+	DrainTaints []string `json:"drainTaints,omitempty"`
+
 	// topologySpreadConstraints of the pods. If set, they replace the default, which is to spread over zones where
 	// they exist. A constraint without a labelSelector counts the pods of this cluster.
 	// +listType=atomic

@@ -1540,6 +1540,11 @@ func (in *SchedulingSpec) DeepCopyInto(out *SchedulingSpec) {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
+	if in.DrainTaints != nil {
+		in, out := &in.DrainTaints, &out.DrainTaints
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.TopologySpreadConstraints != nil {
 		in, out := &in.TopologySpreadConstraints, &out.TopologySpreadConstraints
 		*out = make([]v1.TopologySpreadConstraint, len(*in))

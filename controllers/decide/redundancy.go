@@ -198,12 +198,8 @@ func (rd redundancy) urgency(m Member) int {
 	return 2*oneIf(m.Pod.NodeCordoned) + oneIf(m.Name != rd.status.Primary && rd.facts.ready(m))
 }
 
-// mayHoldDrainUp reports whether a closed budget keeps an instance on a cordoned node. An instance that is not ready can be
-// evicted despite that budget, unless its storage is ephemeral.
-func (rd redundancy) mayHoldDrainUp(m Member) bool {
-	evictedAnyway := !m.Pod.Ready && m.Claim != ClaimEphemeral && !rd.facts.ready(m)
-	return hasLivePod(m) && m.Pod.NodeCordoned && !evictedAnyway
-}
+// mayHoldDrainUp reports whether a closed budget keeps an instance on a cordoned node.
+func (rd redundancy) mayHoldDrainUp(m Member) bool { return hasLivePod(m) && m.Pod.NodeCordoned }
 
 // heldOnCordonedNode returns the instances that a drain may be waiting for, and that cannot be spared.
 func (rd redundancy) heldOnCordonedNode() (held []Member) {

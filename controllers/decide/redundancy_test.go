@@ -99,6 +99,7 @@ func TestAPodMayGoIfTheOthersCanHoldAllWrites(t *testing.T) {
 		{"links that are equally slow", []poolChange{lagsOf(2*s, 5*s/2), underALossBound, cordons(2)}, "23", Evictions{true, "demo-2"}},
 		{"half a second in mode Quorum", []poolChange{lagsOf(0, s/2), inModeQuorum}, "3", Evictions{true, "demo-3"}},
 		{"a dead node that counts as ready", []poolChange{thirdIsDead, inModeQuorum, cordons(1)}, "3", Evictions{true, "demo-3"}},
+		{"a cordoned replica that is down", []poolChange{thirdIsDead, cordons(3)}, "3", Evictions{true, "demo-3"}},
 		{"the only replica that keeps up, unheard",
 			[]poolChange{lagsOf(9*s, 0), thirdIsHidden, inModeQuorum}, "", Evictions{Blocked: true}},
 		{"a replica without a node", []poolChange{thirdIsPending}, "3", Evictions{Blocked: true}},

@@ -99,7 +99,8 @@ func (p *pass) emptierNode(ctx context.Context, s *shard, primaries map[string]i
 		if pod == nil || primaries[pod.Spec.NodeName] >= below {
 			continue
 		}
-		if err := p.Client.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, node); err == nil && !pods.NodeCordoned(node, pod) {
+		err := p.Client.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, node)
+		if err == nil && !pods.NodeCordoned(s.LockstepCluster, node, pod) {
 			best, below = pod, primaries[node.Name]
 		}
 	}

@@ -2785,6 +2785,16 @@ spec:
                             x-kubernetes-list-type: atomic
                         type: object
                     type: object
+                  drainTaints:
+                    description: |-
+                      drainTaints are the keys of further taints that announce a drain, so that the primary leaves such a node. Those of Cluster
+                      Autoscaler, Karpenter, GKE and the AWS Node Termination Handler always count.
+                    items:
+                      maxLength: 317
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: set
                   nodeSelector:
                     additionalProperties:
                       type: string

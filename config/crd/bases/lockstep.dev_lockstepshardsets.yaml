@@ -1670,6 +1670,13 @@ spec:
                                 x-kubernetes-list-type: atomic
                             type: object
                         type: object
+                      drainTaints:
+                        items:
+                          maxLength: 317
+                          type: string
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-type: set
                       nodeSelector:
                         additionalProperties:
                           type: string

@@ -23,8 +23,8 @@ func DisruptionBudget(c *v1alpha1.LockstepCluster) *policyv1.PodDisruptionBudget
 		stay.IntVal++
 	}
 	unhealthy := policyv1.AlwaysAllow
-	if c.Spec.Storage.Ephemeral {
-		// An instance that is not ready may hold the only copy of its data.
+	if c.Spec.Storage.Ephemeral || c.Status.EvictionsBlocked {
+		// An instance that is not ready may hold the only copy of its data, as a primary does that runs one slow script.
 		unhealthy = policyv1.IfHealthyBudget
 	}
 	return &policyv1.PodDisruptionBudget{

@@ -54,7 +54,8 @@ func budget(c *v1alpha1.LockstepCluster, allowed decide.Evictions) *policyv1.Pod
 var CordonChanges = predicate.Funcs{
 	CreateFunc: func(event.CreateEvent) bool { return false },
 	UpdateFunc: func(e event.UpdateEvent) bool {
-		return !equality.Semantic.DeepEqual(e.ObjectOld.(*corev1.Node).Spec, e.ObjectNew.(*corev1.Node).Spec)
+		was, is := e.ObjectOld.(*corev1.Node), e.ObjectNew.(*corev1.Node)
+		return !equality.Semantic.DeepEqual(was.Spec, is.Spec) || isPreempted(was) != isPreempted(is)
 	},
 }
 

@@ -19,7 +19,7 @@ import (
 
 var threeInstances = []string{"demo-1", "demo-2", "demo-3"}
 
-// evictable names the pods that the eviction API would let go first, if all three are ready.
+// evictable names the pods that the eviction API would let go first, if all three are ready or just one is busy.
 func evictable(t *testing.T, c *v1alpha1.LockstepCluster, objects []client.Object) []string {
 	t.Helper()
 	spec := objects[slices.IndexFunc(objects, isBudget)].(*policyv1.PodDisruptionBudget).Spec
@@ -30,7 +30,8 @@ func evictable(t *testing.T, c *v1alpha1.LockstepCluster, objects []client.Objec
 	unprotected := slices.DeleteFunc(slices.Clone(threeInstances), func(name string) bool {
 		return selector.Matches(labels.Merge(desired.PodLabels(c), labels.Set{v1alpha1.LabelInstance: name}))
 	})
-	if len(threeInstances)-len(unprotected) > spec.MinAvailable.IntValue() {
+	evictsAnyUnready := *spec.UnhealthyPodEvictionPolicy == policyv1.AlwaysAllow
+	if evictsAnyUnready || len(threeInstances)-len(unprotected) > spec.MinAvailable.IntValue() {
 		return threeInstances
 	}
 	return unprotected
@@ -62,9 +63,10 @@ func TestACordonOrATaintWakesTheOperatorAndAHeartbeatDoesNot(t *testing.T) {
 		node  corev1.Node
 		wakes bool
 	}{
-		"cordon":    {corev1.Node{Spec: corev1.NodeSpec{Unschedulable: true}}, true},
-		"taint":     {corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: "karpenter.sh/disrupted"}}}}, true},
-		"heartbeat": {corev1.Node{Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady}}}}, false},
+		"cordon":     {corev1.Node{Spec: corev1.NodeSpec{Unschedulable: true}}, true},
+		"taint":      {corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: "karpenter.sh/disrupted"}}}}, true},
+		"preemption": {corev1.Node{Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{preempted}}}, true},
+		"heartbeat":  {corev1.Node{Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady}}}}, false},
 	} {
 		if got := CordonChanges.Update(event.UpdateEvent{ObjectOld: &corev1.Node{}, ObjectNew: &test.node}); got != test.wakes {
 			t.Errorf("a %s wakes the operator: %v; want %v", name, got, test.wakes)

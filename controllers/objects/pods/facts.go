@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -103,7 +101,7 @@ func Facts(ctx context.Context, caches client.Reader, c *v1alpha1.LockstepCluste
 		return decide.Pod{}, fmt.Errorf("get node %s: %w", p.Node, err)
 	}
 	p.Zone = node.Labels[corev1.LabelTopologyZone]
-	p.NodeLost, p.NodeCordoned = nodeLost(node), NodeCordoned(node, pod)
+	p.NodeLost, p.NodeCordoned = nodeLost(node), NodeCordoned(c, node, pod)
 	return p, nil
 }
 
@@ -149,20 +147,6 @@ func nodeLost(node *corev1.Node) bool {
 		}
 	}
 	return true
-}
-
-// NodeCordoned reports whether the node would not take the pod again. Autoscalers do not cordon a node that they are about
-// to drain, but taint it, each in its own way. Kubernetes' own taints are about something else, such as a lack of memory.
-func NodeCordoned(node *corev1.Node, pod *corev1.Pod) bool {
-	return node.Spec.Unschedulable || slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
-		return taint.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(taint.Key, "node.kubernetes.io/") &&
-			!slices.ContainsFunc(pod.Spec.Tolerations, func(t corev1.Toleration) bool { return tolerates(t, taint) })
-	})
-}
-
-func tolerates(t corev1.Toleration, taint corev1.Taint) bool {
-	return (t.Key == "" || t.Key == taint.Key) && (t.Effect == "" || t.Effect == taint.Effect) &&
-		(t.Operator != "" && t.Operator != corev1.TolerationOpEqual || t.Value == taint.Value)
 }
 
 // RunningContainer is the ID of the server's container while the kubelet reports it as running; empty otherwise.

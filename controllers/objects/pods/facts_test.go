@@ -11,12 +11,16 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
+var preempted = corev1.NodeCondition{Type: "PreemptionScheduled", Status: corev1.ConditionTrue}
+
 // TestWhichNodesArePassedOver: autoscalers taint the nodes that they are about to drain, and do not cordon them. So the
 // primary moved to another one of these, and a moment later again.
 func TestWhichNodesArePassedOver(t *testing.T) {
 	taint := func(key string, effect corev1.TaintEffect) corev1.Node {
 		return corev1.Node{Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: key, Value: "yes", Effect: effect}}}}
 	}
+	c := &v1alpha1.LockstepCluster{}
+	c.Spec.Scheduling.DrainTaints = []string{"example.com/leaving"}
 	dedicated := corev1.Toleration{Key: "databases", Value: "yes", Effect: corev1.TaintEffectNoSchedule}
 	for _, tt := range []struct {
 		name string
@@ -29,10 +33,14 @@ func TestWhichNodesArePassedOver(t *testing.T) {
 		{"one that is merely not preferred", taint("costs", corev1.TaintEffectPreferNoSchedule), false},
 		{"one for databases, which the pod tolerates", taint("databases", corev1.TaintEffectNoSchedule), false},
 		{"the same, and they have to go", taint("databases", corev1.TaintEffectNoExecute), true},
+		{"one on which Cilium restarts", taint("node.cilium.io/agent-not-ready", corev1.TaintEffectNoSchedule), false},
+		{"one with the user's own drain taint", taint("example.com/leaving", corev1.TaintEffectNoSchedule), true},
+		{"a spot node of AKS at its end", corev1.Node{Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{preempted}}}, true},
+		{"one that is unreachable", taint(corev1.TaintNodeUnreachable, corev1.TaintEffectNoExecute), false},
 		{"one that lacks memory", taint(corev1.TaintNodeMemoryPressure, corev1.TaintEffectNoSchedule), false},
 	} {
 		pod := &corev1.Pod{Spec: corev1.PodSpec{Tolerations: []corev1.Toleration{dedicated}}}
-		if got := NodeCordoned(&tt.node, pod); got != tt.want {
+		if got := NodeCordoned(c, &tt.node, pod); got != tt.want {
 			t.Errorf("%s: passed over: %t, want %t", tt.name, got, tt.want)
 		}
 	}
