@@ -198,10 +198,12 @@ func TestASetOutlivesAShardThatLosesAllVolumesTwice(t *testing.T) {
 	s.balanced()
 	for range 2 {
 		s.put("kept", lowKey, highKey)
-		app, before := s.client(), s.get().Status.LastMove
+		app, before, epoch := s.client(), s.get().Status.LastMove, s.shard("big-1").get().Status.Epoch
 		for _, kind := range []client.Object{&corev1.PersistentVolumeClaim{}, &corev1.Pod{}} {
 			s.home.succeeds(stage.client.DeleteAllOf(t.Context(), kind, client.InNamespace(s.home.namespace), client.MatchingLabels{v1alpha1.LabelCluster: "big-1"}))
 		}
+		s.says(v1alpha1.ConditionStalled, v1alpha1.ReasonShardStalled, fmt.Sprint(v1alpha1.AnnotationStartEmpty, "=", epoch))
+		s.shard("big-1").annotate(v1alpha1.AnnotationStartEmpty, fmt.Sprint(epoch))
 		s.eventually("repaired, while the other shard serves", func(set *v1alpha1.LockstepShardSet) bool {
 			s.home.succeeds(app.Get(t.Context(), lowKey).Err())
 			return set.Status.LastMove > before && set.Status.Phase == v1alpha1.PhaseHealthy
