@@ -121,6 +121,16 @@ func TestDataFromOutsideIsNeverMadeToLookOutdated(t *testing.T) {
 	}
 }
 
+// Such data was compared with itself, and so passed for a part of the primary's.
+func TestForeignDataInThePrimarysPlaceLearnsNoEpoch(t *testing.T) {
+	c, obs := wellCluster()
+	st := obs.Members[0].View.Status
+	st.InstanceID, st.Role, st.Epoch, st.RoleEpoch, st.Keys = "stranger", instance.RoleUnassigned, 0, 0, ptr(int64(3))
+	if MayLearnEpoch(c, obs, "demo-1", testNow) {
+		t.Error("the instance may learn the epoch")
+	}
+}
+
 // TestABackupIsNotUndoneByTheVolumesOfItsCluster: a snapshot names the history that it was taken from. So the volumes
 // that the old cluster had left contained it, one of them became the primary, and the backup was replaced without a word.
 func TestABackupIsNotUndoneByTheVolumesOfItsCluster(t *testing.T) {

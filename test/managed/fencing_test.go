@@ -209,3 +209,15 @@ func TestASaveBetweenTwoRolesKeepsTheStreamsDatabase(t *testing.T) {
 	reader.Must("OK", "SELECT", "3")
 	reader.Must("2", "EXISTS", "before", "missed")
 }
+
+func TestARenewalOfALeaseGivesNoEpochToANewVolume(t *testing.T) {
+	t.Parallel()
+	m := newCluster(t, longLease).start("demo-1")
+	st := m.status()
+	if _, err := m.api.Lease(m.ctx(), instance.LeaseRequest{Epoch: 3, BootID: st.BootID, StatusSeq: st.Seq}); err == nil {
+		t.Error("an instance without a role has accepted a lease")
+	}
+	if st := m.newStatus(); st.Epoch != 0 || st.ObeyedEpoch != 0 {
+		t.Errorf("it has learned the epoch: %s", spell(st))
+	}
+}

@@ -25,6 +25,8 @@ var aimedFaults = []struct{ guarantee, name, what, pkg, test string }{
 	{"G4", "early-pop", "the reply to a pop waits for no replica", "test/managed", "TestQuorumWritesSurvive"},
 	{"G4", "excluded-holder", "an excluded replica's writes are overlooked", "controllers/decide", "TestAnElectionWithAnExcludedReplica"},
 	{"G9", "paused-script", "a script writes during the pause of a switchover", "server/client/admit", "TestVerdicts"},
+	{"G10", "outsider-as-primary", "foreign data in the primary's place is taken for a part of the primary's", "controllers/decide",
+		"TestForeignDataInThePrimarysPlaceLearnsNoEpoch"},
 	{"S2", "first-key", "a command reaches the target before the keys that it reads", "server/shard/export",
 		"TestAnEffectArrivesAfterEveryKeyThatItReads"},
 	{"RPO", "sync-claims-more", "a background sync counts for later writes", "server/disk/aof",
@@ -36,6 +38,9 @@ var aimedPlantings = map[string][][2]string{
 	"controllers/decide/failover/driver.go": faultPlantings["controllers/decide/failover/driver.go"],
 	"controllers/decide/failover/lock.go":   faultPlantings["controllers/decide/failover/lock.go"],
 	"controllers/decide/failover/steps.go":  faultPlantings["controllers/decide/failover/steps.go"],
+	"controllers/decide/bootstrap.go": {
+		{`primary.InstanceID == ds.status.PrimaryInstanceID`, `($ || planted("outsider-as-primary"))`},
+	},
 	"server/execution.go": {
 		{`c.session.Seen = max(`, `if planted("last-read") { c.session.Seen, c.server.executing.saw = 0, 0 }; $`},
 		{`s.effects.pushes.endCommand(c)`, `$; if planted("early-pop") && spec.Name == "lpop" { c.session.Wrote, c.session.Seen = 0, 0 }`},

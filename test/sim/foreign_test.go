@@ -8,7 +8,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/servertest"
 )
 
-// foreignVolume plays a seed in which somebody gives a replica a volume with other data, as from a backup, at about
+// foreignVolume plays a seed in which somebody gives an instance a volume with other data, as from a backup, at about
 // the time of a failover. Nothing may replace that data, or make it look like a member's that is out of date (G10).
 func foreignVolume(seed uint64) *world {
 	w := newWorld(seed, mutation{appendOnly: true})
@@ -18,6 +18,9 @@ func foreignVolume(seed uint64) *world {
 	w.quietUntil = peaceFrom
 	primary := w.clients.primary
 	stranger := w.servers[slices.IndexFunc(w.servers, func(s *server) bool { return s != primary })]
+	if seed%3 == 0 { // the volume takes the primary's place, and the further faults strike a replica
+		primary, stranger = stranger, primary
+	}
 	foreign := []int{1, 2, 3}
 	w.after(w.upTo(2*time.Second), func() {
 		stranger.loseVolume()
@@ -35,6 +38,11 @@ func foreignVolume(seed uint64) *world {
 		w.fail("G10: the foreign volume of %s has epoch %d and %d writes, and came with none and %d", stranger.name, epoch, len(stranger.held()), len(foreign))
 	}
 	return w
+}
+
+// In this seed, a renewal of the old primary's lease reached the new pod.
+func TestALeaseGivesNoEpochToAForeignVolume(t *testing.T) {
+	playSeeds(t, 1, func(uint64) *world { return foreignVolume(819) })
 }
 
 func TestAForeignVolumeKeepsItsData(t *testing.T) { playSeeds(t, *leaderSeeds, foreignVolume) }

@@ -62,9 +62,8 @@ var plantedFaults = []plantedFault{
 	{"G9", "crowd-ignored", "the primary stays on a node with a majority", sharedNode, 1},
 	{"G9", "last-copy-untold", "a primary without a volume is not told so", deletedWithoutVolume, 1},
 	{"G10", "outsider-told", "an instance with foreign data is sent requests that name the epoch", foreignVolume, 1},
-	{"G10", "unheard-fenced", "a new pod is fenced before it has said what its volume holds", foreignVolume, 146},
-	{"G10", "outsider-as-primary", "foreign data in the primary's place is taken for a part of the primary's", foreignVolume, 57},
-	{"G10", "peer-tells-outsider", "a replica that dials its former primary gives the epoch to foreign data", foreignVolume, 468},
+	{"G10", "unheard-fenced", "a new pod is fenced before it has said what its volume holds", foreignVolume, 177},
+	{"G10", "peer-tells-outsider", "a replica that dials its former primary gives the epoch to foreign data", foreignVolume, 15},
 	{"G10", "unguarded-standby", "a standby takes any full resync", scenario(mutation{disasters: true}), 7},
 	{"G10", "hasty-claim", "a rebuilt replica's claim is deleted although the other copies were lost meanwhile", inVolumes, 17},
 	{"G10", "deleted-claim-stays", "a deleted claim is believed to outlive its pod", inVolumes, 100},
@@ -194,9 +193,6 @@ var faultPlantings = map[string][][2]string{
 	},
 	"internal/copyrecord/record.go": {
 		{`&& !keptAlready`, `$ && !planted("doubt-ignored")`},
-	},
-	"controllers/decide/bootstrap.go": {
-		{`primary.InstanceID == ds.status.PrimaryInstanceID`, `($ || planted("outsider-as-primary"))`},
 	},
 	"controllers/decide/consistency.go": {
 		{`m.Name != b.pardoned`, `$ && !planted("excluded-elected")`},

@@ -249,7 +249,13 @@ func (m *Machine) StatusMade(now time.Duration) uint64 {
 // not replaced you". The lease counts from when that status was made. An unknown or
 // forgotten number grants nothing and is no error, because the next renewal will name a
 // newer one.
+//
+// Renewals go on to the primary's address while its pod is replaced. A new volume there must not learn the epoch from them: data
+// from outside the cluster would then look like that of an outdated member, and be overwritten.
 func (m *Machine) RenewLease(epoch uint64, decidedOn Basis) Result {
+	if m.ledger.Seen() == 0 {
+		return Result{NotPrimary, "this instance has had no role in any epoch"}
+	}
 	if r := m.primaryOf(epoch); !r.Accepted() {
 		return r
 	}

@@ -221,6 +221,8 @@ func (a *API) pause(ctx context.Context, d time.Duration) bool {
 
 // kind describes one sort of request.
 type kind[R any] struct {
+	// renews says that the request gives no epoch to an instance that has none: see role.Machine.RenewLease.
+	renews bool
 	// maxBytes is the longest body, if that is not instance.MaxRequestBytes.
 	maxBytes int64
 	epoch    func(R) uint64        // nil: the request fences nobody
@@ -231,7 +233,7 @@ var (
 	fence     = kind[instance.FenceRequest]{epoch: func(r instance.FenceRequest) uint64 { return r.Epoch }}
 	promote   = kind[instance.PromoteRequest]{epoch: func(r instance.PromoteRequest) uint64 { return r.Epoch }}
 	follow    = kind[instance.FollowRequest]{epoch: func(r instance.FollowRequest) uint64 { return r.Epoch }}
-	lease     = kind[instance.LeaseRequest]{epoch: func(r instance.LeaseRequest) uint64 { return r.Epoch }}
+	lease     = kind[instance.LeaseRequest]{epoch: func(r instance.LeaseRequest) uint64 { return r.Epoch }, renews: true}
 	terms     = kind[instance.TermsRequest]{epoch: func(r instance.TermsRequest) uint64 { return r.Epoch }}
 	configure = kind[instance.ConfigRequest]{epoch: func(r instance.ConfigRequest) uint64 { return r.Epoch }}
 	compare   = kind[instance.CheckRequest]{epoch: func(r instance.CheckRequest) uint64 { return r.Epoch }}
@@ -263,7 +265,8 @@ func accept[R interface{ Validate() error }](a *API, k kind[R]) http.HandlerFunc
 			answer(w, http.StatusBadRequest, &instance.Error{Code: instance.CodeInvalidRequest, Message: err.Error()})
 			return
 		}
-		if k.epoch != nil {
+		isForEarlierVolume := k.renews && a.backend.SeenEpoch() == 0
+		if k.epoch != nil && !isForEarlierVolume {
 			if refusal := a.obey(k.epoch(request), clusterUIDOf(request)); refusal != nil {
 				a.refuse(w, r, refusal)
 				return
