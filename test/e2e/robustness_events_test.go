@@ -95,14 +95,7 @@ func (e *episode) kill(instance string) {
 	}()
 }
 
-// secondBackOff is how much later than at once the kubelet restarts a container that has exited twice. Its back-off is 10 s, and it
-// looks at the pod again 10 to 15 s after a refusal.
-const secondBackOff = 15 * time.Second
-
 func (e *episode) killThrice() {
-	if hasRealTimers() {
-		e.begin(robustness.Fault{Name: "the kubelet backs off", StartDelay: secondBackOff}, nil)
-	}
 	for range 2 {
 		epoch := e.recorder.Status().Epoch
 		e.kill(e.victim())
