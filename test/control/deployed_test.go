@@ -69,8 +69,12 @@ func TestDeployed(t *testing.T) {
 
 func specOfSetup(setup deployed.Setup) (spec v1alpha1.LockstepClusterSpec) {
 	spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}
+	spec.Durability.Mode = v1alpha1.DurabilityAuto
 	if setup.Quorum {
 		spec.Durability.Mode = v1alpha1.DurabilityQuorum
+	}
+	if setup.Async {
+		spec.Durability.Mode = v1alpha1.DurabilityAsync
 	}
 	if setup.MaxLoss {
 		spec.Durability = boundedSpec(3, testBound).Durability
@@ -102,7 +106,7 @@ func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestan
 	c, ours := deployLockstep(t, setup, spec)
 	if setup.MaxLoss {
 		c.bounded()
-		_, plain := deployLockstep(t, setup, specOfSetup(deployed.Default))
+		_, plain := deployLockstep(t, setup, specOfSetup(deployed.Setup{Async: true}))
 		return []*deployed.Contestant{ours, plain}
 	}
 	if setup.BesideNever {
@@ -170,8 +174,8 @@ func (o operated) Ready() error {
 	if err := stage.client.Get(o.t.Context(), o.key, &object); err != nil {
 		return err
 	}
-	quorum := object.Spec.Durability.Mode == v1alpha1.DurabilityQuorum
-	if s := object.Status; s.Phase != v1alpha1.PhaseHealthy || len(s.Voters) != 3 || quorum && s.SyncReplicas != 1 {
+	quorum := object.Spec.Durability.ResolvedMode() != v1alpha1.DurabilityAsync
+	if s := object.Status; s.Phase != v1alpha1.PhaseHealthy || len(s.Voters) != 3 || (quorum && s.SyncReplicas != 1) {
 		return errors.New(inWords(&object))
 	}
 	return nil

@@ -18,16 +18,19 @@ import (
 // A Setup is one way to deploy all contestants. The zero value is the default cluster on nodes in three zones.
 type Setup struct {
 	OneZone, Quorum, TLS bool
+	Async                bool // Lockstep waits for no replica, like the peers
 	AlwaysCompress       bool // of Lockstep alone
 	BesideNever          bool // the only other contestant is Lockstep with compression Never
-	MaxLoss              bool // Lockstep has durability.maxLoss, and the only other contestant is Lockstep without it
+	MaxLoss              bool // Lockstep has durability.maxLoss, and the only other contestant is Lockstep in mode Async
 }
 
 // Default is the setup of the headline, and the only one that gets every measurement.
 var Default = Setup{}
 
 // Setups are those that are measured, in the order of the report.
-var Setups = []Setup{Default, {BesideNever: true}, {OneZone: true}, {AlwaysCompress: true}, {MaxLoss: true}, {Quorum: true, TLS: true}}
+var Setups = []Setup{
+	Default, {Async: true}, {BesideNever: true}, {OneZone: true}, {AlwaysCompress: true}, {MaxLoss: true}, {Quorum: true, TLS: true},
+}
 
 func (s Setup) String() string {
 	name := "three zones"
@@ -39,6 +42,9 @@ func (s Setup) String() string {
 	}
 	if s.BesideNever {
 		name += ", beside compression Never"
+	}
+	if s.Async {
+		name += ", Async"
 	}
 	if s.MaxLoss {
 		name += ", maxLoss"
@@ -61,7 +67,7 @@ func (s Setup) includes(w workload) bool {
 }
 
 // hasFailovers is false where only zones or compression differ, which play no part in a failover.
-func (s Setup) hasFailovers() bool { return s == Default || s.Quorum }
+func (s Setup) hasFailovers() bool { return s == Default || s.Async || s.Quorum }
 
 // A Plan says how much is measured in each setup.
 type Plan struct {

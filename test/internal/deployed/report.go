@@ -102,7 +102,7 @@ func (r *Report) summarizeLoads(p *page, setup Setup) {
 		title = "**The price of compression:** the default cluster, relative to Lockstep with `compression: Never` instead of a peer:"
 	}
 	if setup.MaxLoss {
-		title = "**The price of `maxLoss: 5s`,** relative to the default cluster instead of a peer:"
+		title = "**The price of `maxLoss: 5s`,** relative to mode `Async` instead of a peer:"
 	}
 	for _, m := range metrics {
 		columns = append(columns, m.name)
