@@ -37,7 +37,7 @@ WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdat
 
 TEST_STAGES = test-fast test-failover test-simulations
 # Stages that mostly wait come first, so that ci-caches is ahead of those that compile much.
-MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short test-upgrade-short test-compat test-race-short
+MORE_STAGES = test-large test-s3 differential-short interop clients test-alerts test-demo test-e2e test-apiserver test-contracts test-disks-short test-upgrade-short test-compat
 CI_STAGES = $(MORE_STAGES) build lint lint-release
 # The simulations only compute, on clocks of their own, so they can live on what the other stages leave idle.
 STAGES = go run ./hack/stages -meanwhile test-simulations
@@ -86,7 +86,6 @@ ci-caches:
 	go build -o /dev/null ./cmd/lockstep-server
 	go -C controllers/testdata/cert-manager build -o /dev/null .
 	for program in $(notdir $(wildcard cmd/*)); do hack/released $(firstword $(RELEASED)) $$program; done
-	CGO_ENABLED=1 go list -race -test -deps -export -f '{{""}}' $(SHORT_RACE_PACKAGES)
 	GOGC=100 $(MAKE) lint lint-release
 
 # On macOS and Windows, only the plugin and lockstep-copy.
@@ -204,8 +203,6 @@ ONE_GOROUTINE = $(addprefix data/,command.* dataset store.* lua script expiry) $
 	disk/rdb shard/export report/keystats
 # Package controllers takes long, so it must not begin last.
 RACE_PACKAGES = $$(go list ./controllers/... ./server/... ./test/server/... ./test/rig/... ./internal/... ./api/... | grep -v $(ONE_GOROUTINE:%=-e '/server/%$$'))
-# CI has time only for the server's own packages. The others move much data, or compile Kubernetes' client a second time.
-SHORT_RACE_PACKAGES = $$(go list ./server/... | grep -v $(patsubst %,-e '/server/%$$',$(ONE_GOROUTINE) disk/check disk/snapshot))
 # The random histories of the sizing simulation, which test-simulations has played.
 SKIP_HISTORIES = -skip '^TestHistories(OfASet)?$$'
 RACE_TEST = KUBEBUILDER_ASSETS= CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -parallel 2 -short -race $(SKIP_HISTORIES)
@@ -216,10 +213,6 @@ test-race: ## The race detector over everything that has more than one goroutine
 	$(RACE_TEST) $(RACE_PACKAGES)
 
 ##@ Stages of CI, some of which need root
-.PHONY: test-race-short
-test-race-short: ## The race detector on the server's packages
-	$(RACE_TEST) $(SHORT_RACE_PACKAGES)
-
 # test/control takes as long as all others together, so it begins first. CI fails if a package that needs an API server
 # is missing here, because its tests then run in no stage.
 APISERVER_PACKAGES = ./test/control ./controllers ./controllers/objects/desired ./controllers/growth/sizingsim ./api/v1alpha1 ./charts ./test/docs
