@@ -126,7 +126,7 @@ func (g *generator) single() [][]byte {
 		}
 	case 1:
 		extra := g.value()
-		if !equalFold(args[0], "MOVE") { // which has an option here, and none in the real servers
+		if !equalFold(args[0], "MOVE") && !equalFold(args[0], "SISMEMBER") { // which have an option here, and none in the real servers
 			args = append(args, extra)
 		}
 	case 2:
