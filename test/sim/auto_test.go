@@ -184,6 +184,11 @@ func powerLossOfAll(seed uint64) *world {
 	return w
 }
 
+// In this seed, an order to go on alone arrived after a deposed operator had raised the promise, on the strength of its own old order.
+func TestALateOrderLeavesNoPrimaryAloneUnnoticed(t *testing.T) {
+	playSeeds(t, 1, func(uint64) *world { return scenario(mutation{quorum: true, auto: true, losesPower: true})(54) })
+}
+
 func TestAutoKeepsItsPromises(t *testing.T) {
 	occurred := map[string]int{}
 	for _, play := range autoScenarios {

@@ -186,6 +186,8 @@ func (a *apiServer) swapLock(seen storedLock, record failover.LockRecord) bool {
 	}
 	if seen == a.expiredLock && record.Holder != seen.Holder {
 		a.outlasted = seen.Holder
+	} else if record.Holder == a.outlasted {
+		a.outlasted = "" // it has the lock again
 	}
 	a.lock = storedLock{record, seen.resourceVersion + 1}
 	return true

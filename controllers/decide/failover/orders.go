@@ -138,8 +138,10 @@ func (d Driver) sendTerms(terms decide.Terms) bool {
 	primary := d.primary()
 	seen := primary.View.Status
 	// A request without an answer may still take effect. So record the lease's duration in View.LeaseTold before sending,
-	// and clear the record only when the primary has accepted the terms.
-	d.Host.Note(primary.Name, func(c *Contact) { c.View.LeaseTold = max(c.View.LeaseTold, terms.Duration) })
+	// and clear the record only when the primary has accepted the terms. Until then, earlier terms are no longer the last word.
+	d.Host.Note(primary.Name, func(c *Contact) {
+		c.View.LeaseTold, c.View.SyncTold = max(c.View.LeaseTold, terms.Duration), decide.ToldSync{}
+	})
 	request := instance.TermsRequest{
 		Epoch: d.epoch(), BootID: seen.BootID, StatusSeq: seen.Seq,
 		Members: terms.Members, LeaseMillis: terms.Duration.Milliseconds(), Sync: terms.Sync,
@@ -150,7 +152,7 @@ func (d Driver) sendTerms(terms decide.Terms) bool {
 		return false
 	}
 	d.updateViewIfSameBoot(primary.Name, st.BootID, func(v *decide.View) {
-		v.LeaseTold, v.SyncTold = 0, decide.ToldSync{Epoch: st.RoleEpoch, Terms: terms.Sync}
+		v.LeaseTold, v.SyncTold = 0, decide.ToldSync{Epoch: st.RoleEpoch, Terms: terms.Sync, Target: d.Cluster.Status.SyncTarget}
 	})
 	return true
 }
