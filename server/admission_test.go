@@ -57,7 +57,8 @@ func TestAnAdvanceReleasesOnlyTheRepliesBeforeTheLastOne(t *testing.T) {
 	c := stillClient(t, s)
 	for released := range 3 {
 		submit(s, c, "SET k v")
-		if s.deliver(c, commit.Advance); int(c.netOutput) != released*len("+OK\r\n") {
+		s.deliver(commit.Reply{Session: c.asSession(), Action: commit.Advance, Passed: min(released, 1)})
+		if int(c.netOutput) != released*len("+OK\r\n") {
 			t.Fatalf("%d bytes have left, want %d replies", c.netOutput, released)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/streamclock"
 	"github.com/lockstep-db/lockstep/server/client/keys"
+	"github.com/lockstep-db/lockstep/server/client/revealed"
 	"github.com/lockstep-db/lockstep/server/data/command"
 	"github.com/lockstep-db/lockstep/server/disk/aof"
 	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
@@ -44,6 +45,9 @@ func (s *Server) replayLog(found *aof.Stored, from int64, already bool, done fun
 	s.replay = r
 	ctx, managed, runFile := s.repl.ctx, s.config.Managed, s.dataPath(live.LastRunFile)
 	r.orderly = s.loader.LastRun().Orderly
+	if !already {
+		s.observers.Tail = revealed.TailBehind(s.aof.WasSafe())
+	}
 	claim := s.core.Claimed()
 	cuts, layout := s.config.AOFLoadTruncated && !already, s.loader.Layout()
 	s.repl.work.Go(func() {
@@ -84,9 +88,10 @@ func (r *aofReplay) mayLackWrites(end aof.End) bool {
 	return end.Missing != nil || end.Altered || r.orderly && end.Torn != nil
 }
 
-// lacksOnlySharedMemory reports whether the AOF's files are as the last process has left them, and its buffer is gone.
+// lacksOnlySharedMemory reports whether the AOF's files are as the last process has left them, and its buffer is gone, on which
+// no quorum has counted.
 func (r *aofReplay) lacksOnlySharedMemory(end aof.End) bool {
-	return errors.Is(end.Missing, os.ErrNotExist) && !end.Altered && !r.orderly
+	return errors.Is(end.Missing, os.ErrNotExist) && !end.Altered && !r.orderly && !r.s.loader.LastRun().InPod
 }
 
 // sizeOf is the size of files, as far as it can be known.
@@ -168,10 +173,14 @@ func (r *aofReplay) replay(p aof.Piece) error {
 		if err != nil || n == 0 {
 			return fmt.Errorf("the append-only file has what is no command: %w", err)
 		}
-		raw := rest[:n]
+		raw, offset := rest[:n], p.Offset+int64(len(p.Commands)-len(rest))
 		rest = rest[n:]
 		if len(args) == 0 {
 			continue
+		}
+		if tail := s.observers.Tail; p.Offset >= 0 && tail.ContinuesAt(offset) {
+			spec, _ := s.commands.Resolve(args, true) // the execution reports an error
+			tail.Add(spec, args, n, r.c.db)
 		}
 		s.repl.Observe(args[0], raw)
 		if _, timestamp := streamclock.Parse(raw); timestamp {

@@ -130,7 +130,9 @@ func (s *Server) cmdReplConf(call *command.Call) {
 		call.Out.Simple(s.feedOf(c).IntroduceArchiver(epoch, primary, s.eviction.Used()))
 	case len(words) == 2 && foldIs(words[0], "getack"):
 		if p := s.repl.primary; p != nil && c == p.c {
-			p.socket.batch.Asked(s.clock.Mono)
+			if string(words[1]) == "*" { // the other words say how to acknowledge from now on
+				p.socket.batch.Asked(s.clock.Mono)
+			}
 			s.repl.Uplink().AnswerGetAck(words[1])
 			s.core.ApplySyncPolicy()
 		}

@@ -99,7 +99,7 @@ func (h linkHost) UnpauseWrites() { h.s.pause.End(pause.ForFailover) }
 func (h linkHost) QuorumChanged() {
 	o := &h.s.observers
 	if o.Revealed = (revealed.Writes{}); h.s.core.Quorum() {
-		o.Revealed = revealed.Since(h.s.core.LastChange())
+		o.Revealed, o.Tail = o.Tail.Resume(h.s.repl.History(), h.s.repl.LastWrite(), h.s.core.LastChange()), nil
 	}
 	o.Rehook()
 }

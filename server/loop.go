@@ -151,7 +151,7 @@ func (s *Server) commitTurn(busy *commit.Session) {
 		}
 		pushed := s.effects.pushes.releaseAfterReady() // first, so that a write's own invalidation leaves with its reply
 		for _, reply := range r.Replies {
-			s.deliver(clientOf(reply.Session), reply.Action)
+			s.deliver(reply)
 		}
 		for _, session := range r.Watched {
 			s.endWait(clientOf(session))
@@ -171,12 +171,13 @@ func (s *Server) commitTurn(busy *commit.Session) {
 	}
 }
 
-// deliver carries out the decision about c's replies.
-func (s *Server) deliver(c *conn, action commit.Action) {
+// deliver carries out the decision about a client's replies.
+func (s *Server) deliver(reply commit.Reply) {
+	c, action := clientOf(reply.Session), reply.Action
 	if c.has(flagClosed | flagCloseNow) {
 		action = commit.Drop
 	}
-	if action == commit.Advance && !c.has(flagPaused) { // the wait of the earlier replies ends, and that of the later ones begins
+	if reply.Passed > 0 && !c.has(flagPaused) { // the wait of the earlier replies ends, and that of the later ones begins
 		s.stats.Waits.Set(&c.wait, waits.None, s.clock.Mono)
 	}
 	s.noteWait(c)
@@ -193,7 +194,7 @@ func (s *Server) deliver(c *conn, action commit.Action) {
 		c.repliesLeft(c.netOutput > sent)
 		return
 	case commit.Advance:
-		c.out.Advance()
+		c.out.Advance(reply.Passed)
 		_ = s.send(c) // a failure comes again when the rest is released
 		c.repliesLeft(c.netOutput > sent)
 	case commit.Stall:

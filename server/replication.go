@@ -114,6 +114,7 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 		s.effects.pushes.release() // the successor's last acknowledgement may have come in this event-loop iteration
 	}
 	s.effects.pushes.giveUp()
+	s.observers.Tail = nil
 	s.managed.relay.RoleChanged(s.managed.alive, change)
 	if m := &s.managed; m.machine != nil && change.To == commit.Primary {
 		m.mover.Promoted(m.machine.RoleEpoch(), m.slotFloor)

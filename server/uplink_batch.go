@@ -32,7 +32,7 @@ func (l *batchedLink) SetAlarm(after time.Duration) {
 func (l *batchedLink) Watched() bool {
 	s := l.socket.s
 	listeners := s.pubsub.Clients() + s.observers.Tracking.Clients() + s.observers.Blocked.Keys() + len(s.monitors)
-	return listeners > 0 || s.repl.Uplink().AcknowledgesAtOnce() || s.repl.FeedsReplicas()
+	return listeners > 0 || s.repl.Uplink().IsAwaited() || s.repl.FeedsReplicas()
 }
 
 // beginTurn applies the batch, unless the only event is about to do that. p is nil while no stream flows.

@@ -104,6 +104,9 @@ type SyncTerms struct {
 	MaxLossMillis int64 `json:"maxLossMillis,omitempty"`
 	// Alone, with 0 Replicas: a write is acknowledged when the primary's disk has synced it. Servers of 0.8.0 ignore it.
 	Alone bool `json:"alone,omitempty"`
+	// Buffered lets the primary's own copy of a write wait in shared memory, instead of holding the reply until the AOF's file has it.
+	// After such a run a new pod does not report FilesIntact. Servers of 0.8.0 ignore it.
+	Buffered bool `json:"buffered,omitempty"`
 }
 
 // FollowRequest: become a replica of Primary.

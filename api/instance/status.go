@@ -365,7 +365,7 @@ func (s *Sync) SameStanding(o *Sync) bool {
 		return s == o
 	}
 	sameTerms := s.Replicas == o.Replicas && s.MaxLossMillis == o.MaxLossMillis && slices.Equal(s.Instances, o.Instances)
-	return sameTerms && s.Alone == o.Alone && s.Settled == o.Settled && s.Stuck == o.Stuck
+	return sameTerms && s.Alone == o.Alone && s.Buffered == o.Buffered && s.Settled == o.Settled && s.Stuck == o.Stuck
 }
 
 // Progress of a load or a transfer. Total is nil when the size is not known.

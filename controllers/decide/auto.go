@@ -35,8 +35,9 @@ func (fs facts) isAlone() bool { return fs.keepsAuto() && fs.status.SyncReplicas
 func (uk upkeep) planSyncTarget(d *Decision) {
 	stored, want := uk.status.SyncTarget, int32(0)
 	switch {
-	case stored == nil && uk.facts.adapts() && uk.status.LossBound == nil && uk.writesAreSettled():
-		want = uk.status.SyncReplicas // the mode begins, because earlier writes keep its promise too
+	case stored == nil && uk.facts.adapts() && uk.status.LossBound == nil && (uk.status.SyncReplicas > 0 || uk.writesAreSettled()):
+		// The mode begins, because earlier writes keep its promise too. After mode Quorum they do so even if no replica is left.
+		want = uk.status.SyncReplicas
 	case stored != nil && !uk.facts.keepsAuto():
 		d.Promise = &StoredPromise{SyncReplicas: uk.status.SyncReplicas, LossBound: uk.status.LossBound}
 		return

@@ -64,7 +64,8 @@ func (fs facts) canSucceed(m Member) bool {
 	if m.Name == fs.status.Primary || fs.usability(m) != usableNow || !fs.linked(m) || fs.lagOf(m) == nil {
 		return false
 	}
-	return !fs.excluded(m) && unfitForFloor(m.View.Status, fs.cluster.SlotFloor()) == ""
+	// A link that has been cut looks connected until repl-timeout.
+	return !fs.isCutOff(m) && !fs.excluded(m) && unfitForFloor(m.View.Status, fs.cluster.SlotFloor()) == ""
 }
 
 // catchingUp names the replica for which the primary has just agreed to slow its writers; empty when there is none.

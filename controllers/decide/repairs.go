@@ -20,6 +20,8 @@ const (
 	// backOffPatience is how long a server may stay down before its pod is replaced. The kubelet's first restart comes within
 	// that time, and its shortest back-off is 10 s.
 	backOffPatience = 4 * time.Second
+	// backOffMemory is for how long a container has to run until the kubelet restarts it at once again.
+	backOffMemory = 10 * time.Minute
 )
 
 // writesNeedARepair reports whether writes have stopped, are about to, or have one copy only, unless another instance comes back.
@@ -48,19 +50,35 @@ func (uk upkeep) nextBackedOff() *PodDeletion {
 		isSpare := hadStarted && uk.now.Sub(v.Exit.At) >= backOffPatience && uk.sharedMemoryIsSpare(m)
 		// A deleted primary has only seconds to hand over, and a replica that is close in bytes can be far behind in time.
 		isNeeded := uk.writesNeedARepair() || uk.primary.Pod.Deleting
-		if keepsData && (m.Pod.BackedOff || isSpare) && isNeeded {
+		if keepsData && (m.Pod.BackedOff || isSpare) && isNeeded && !uk.electionNeedsMemoryOf(m) {
 			return &PodDeletion{m.Name, m.Pod.UID, DeleteBackedOff}
 		}
 	}
 	return nil
 }
 
+// mayBackOff reports whether the kubelet would wait before it restarts an instance's server. A primary in such a pod is told to count only
+// the AOF's file, which costs CPU, so that the pod can be replaced after a crash.
+func (uk upkeep) mayBackOff(m Member) bool {
+	return !m.Pod.EndedAt.IsZero() && (m.Pod.RunningSince.IsZero() || uk.now.Sub(m.Pod.RunningSince) < backOffMemory)
+}
+
+// electionNeedsMemoryOf reports whether an instance is the lost primary, and may have counted its pod's shared memory. Only that memory
+// can then prove where its acknowledged writes end, and it may hold one of their two copies.
+func (uk upkeep) electionNeedsMemoryOf(exited Member) bool {
+	if exited.Name != uk.facts.oldPrimary().Name || uk.facts.primaryActs() || uk.status.SyncTarget == nil {
+		return false
+	}
+	last := lastStatusWithData(exited.View)
+	return last == nil || (last.Sync != nil && last.Sync.Buffered)
+}
+
 // sharedMemoryIsSpare reports whether the acknowledged writes in the pod of a server that has exited are elsewhere too.
 func (uk upkeep) sharedMemoryIsSpare(exited Member) bool {
 	primary := uk.facts.oldPrimary()
 	old := primary.Name
-	// In mode Quorum, the primary's replies wait for the AOF's file. What it has received as a replica has not waited. A replica can
-	// rely on that file only once the primary is back with it.
+	// Unless they are Buffered, a quorum's replies wait for the AOF's file. What the primary has received as a replica has not
+	// waited. A replica can rely on that file only once the primary is back with it.
 	fileHasAll := !uk.lineage.takeoverMayBeInMemory(exited.View.Status)
 	if exited.Name != old {
 		m, _ := uk.obs.Member(old)

@@ -34,7 +34,8 @@ func (wd wording) wayWithoutQuorum() string {
 	if wd.facts.adapts() {
 		return ". The operator is about to replace the primary, or to let it go on alone"
 	}
-	return wd.absentReplicas() + wd.wayByResync() + ". To accept writes without replicas, and give up what spec.durability promises: " +
+	return wd.absentReplicas() + ". Reads of keys with unconfirmed writes fail too" + wd.wayByResync() +
+		". To accept writes without replicas, and give up what spec.durability promises: " +
 		wd.durabilityCommand(`{"mode":"Async","maxLoss":null,"minSyncReplicas":null}`)
 }
 

@@ -37,6 +37,11 @@ func (h History) stream() history.Stream {
 	return s
 }
 
+// Includes reports whether the stream up to an offset in the history id is a part of this one, as far as this one goes.
+func (h History) Includes(id string, offset int64) bool {
+	return h.stream().Relation(id, offset).Belongs()
+}
+
 // ValidID reports whether s can be a replication ID.
 func ValidID(s string) bool {
 	if len(s) != len(NoHistory) || s == NoHistory {

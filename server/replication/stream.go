@@ -79,6 +79,8 @@ const (
 	Always = "always" // acknowledge from now on whatever is applied, at once
 	Seldom = "seldom" // no longer
 	Synced = "synced" // after Always: sync whatever is applied, since only that counts
+	// InBatches, after Always, is followed by the ID of an instance, which may read its writes in batches.
+	InBatches = "batch:"
 )
 
 // GetAckAlways, GetAckSeldom and GetAckSynced are GetAck with these words.
@@ -87,6 +89,11 @@ var (
 	GetAckSeldom = command("REPLCONF", "GETACK", Seldom)
 	GetAckSynced = command("REPLCONF", "GETACK", Synced)
 )
+
+// GetAckInBatches is GetAck with the word InBatches.
+func GetAckInBatches(instanceID string) []byte {
+	return command("REPLCONF", "GETACK", InBatches+instanceID)
+}
 
 // Ping is the heartbeat of a stream without writes.
 var Ping = command("ping")

@@ -467,11 +467,13 @@ func TestWhatIsSaidOfALogFollowsItsSettings(t *testing.T) {
 }
 
 // TestALogWhoseSharedMemoryIsGone: a pod that is deleted takes with it what the log's file lacked. So
-// its instance must not count as one that has everything; but in quorum mode the file lacks nothing.
+// its instance must not count as one that has everything; but in quorum mode the file lacks nothing, unless the operator has let
+// shared memory count.
 func TestALogWhoseSharedMemoryIsGone(t *testing.T) {
 	t.Parallel()
-	for _, quorum := range []bool{false, true} {
-		t.Run(fmt.Sprintf("quorum mode %v", quorum), func(t *testing.T) {
+	for _, mode := range []string{"Async", "Quorum", "Auto"} {
+		t.Run(mode, func(t *testing.T) {
+			quorum := mode == "Quorum"
 			c := newCluster(t, longLease)
 			dir, replica := t.TempDir(), c.start("demo-2")
 			start := func() *member {
@@ -483,21 +485,25 @@ func TestALogWhoseSharedMemoryIsGone(t *testing.T) {
 				return c.startProcess("demo-1", "--dir", dir, "--appendonly", "yes", "--lockstep-shared-memory", memory)
 			}
 			primary := start()
-			if quorum {
-				primary.promoteSync(1, 2, 1, replica)
-			} else {
+			if mode == "Async" {
 				primary.promote(1, 2)
+			} else {
+				terms := &instance.SyncTerms{Replicas: 1, Instances: []string{replica.status().InstanceID}, Buffered: mode == "Auto"}
+				primary.Promote(instance.PromoteRequest{Epoch: 1, Members: 2, LeaseMillis: longLease, Sync: terms})
 			}
 			replica.follow(1, primary)
 			replica.connected()
 			primary.Client(t).Must("OK", "SET", "key", "value")
 			servertest.Until(t, "the next process will be told that nothing was lost", func() error {
 				how, err := os.ReadFile(filepath.Join(dir, "lockstep-last-run"))
-				if err == nil && strings.Contains(string(how), "lost") {
+				if err == nil && (strings.Contains(string(how), "lost") || strings.Contains(string(how), "memory") != (mode == "Auto")) {
 					err = errors.New(string(how))
 				}
 				return err
 			})
+			if mode == "Auto" {
+				primary.awaitBuffer(dir)
+			}
 			if strings.Contains(primary.Log(), "there is no shared memory") {
 				t.Skip("this machine has none")
 			}
@@ -508,7 +514,7 @@ func TestALogWhoseSharedMemoryIsGone(t *testing.T) {
 				if st.Intact != quorum {
 					t.Errorf("intact: %v\n%s", st.Intact, primary.Log())
 				}
-				if want := !quorum && round == 0; st.FilesIntact != want {
+				if want := mode == "Async" && round == 0; st.FilesIntact != want {
 					t.Errorf("the files are intact, and only those: %v, want %v\n%s", st.FilesIntact, want, primary.Log())
 				}
 				if says := strings.Contains(primary.Log(), "had answered may be missing"); says != (!quorum && round == 0) {

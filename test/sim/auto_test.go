@@ -184,6 +184,80 @@ func powerLossOfAll(seed uint64) *world {
 	return w
 }
 
+// primaryLosesItsPod plays a seed in which the last writes are only in the primary's shared memory and in a replica that freezes.
+// The primary's AOF then proves nothing in a new pod, so the operator has to wait for the replica.
+func primaryLosesItsPod(seed uint64) *world {
+	w, primary, holder := withOneHolder(seed)
+	defer w.end()
+	holder.lasting.frozen = true
+	holder.prolongFaults()
+	primary.crash(servertest.PodLoss)
+	w.after(time.Second, primary.start)
+	w.run(w.now + 20*time.Second)
+	w.endLastingFaults()
+	w.mustSoon("recover", w.isWhole)
+	return w
+}
+
+// primaryKeepsCrashing plays a seed in which the replica loses its power instead, so that the pod in back-off has the only copy.
+func primaryKeepsCrashing(seed uint64) *world {
+	w, primary, holder := withOneHolder(seed)
+	defer w.end()
+	pod := primary.pods
+	w.powerOff(holder)
+	primary.lasting.crashes = true
+	primary.killContainer()
+	if w.run(w.now + 3*time.Minute); primary.pods != pod {
+		w.fail("G18: the pod of %s was replaced, and only its shared memory had the last writes", primary.name)
+	}
+	w.endLastingFaults()
+	w.mustSoon("recover", w.isWhole)
+	return w
+}
+
+// withOneHolder returns a cluster of three in which one replica is cut off, at a moment when the primary's file lacks acknowledged writes.
+func withOneHolder(seed uint64) (w *world, primary, holder *server) {
+	w = newLastingWorld(situation{durability: auto, primary: well, replicas: []state{well, well}}, seed)
+	primary = w.clients.primary
+	replicas := slices.DeleteFunc(slices.Clone(w.servers), func(s *server) bool { return s == primary })
+	w.cutPair(primary.name, replicas[1].name, forGood)
+	w.run(w.now + 3*time.Second)
+	for until := w.now + 10*time.Second; primary.keeps(w.clients.answered[len(w.clients.answered)-1], servertest.PodLoss); {
+		if w.run(w.now + time.Millisecond); w.now > until || w.broken != "" {
+			w.fail("every reply of %s waits for the AOF's file", primary.name)
+			break
+		}
+	}
+	return w, primary, replicas[0]
+}
+
+func TestWritesInSharedMemoryAreNotGivenUp(t *testing.T) {
+	playSeeds(t, 3, primaryLosesItsPod)
+	playSeeds(t, 2, primaryKeepsCrashing)
+}
+
+// A new primary in mode Quorum has no replica, so its terms never settle. Mode Auto is the way out that keeps most of the promise.
+func TestAutoBeginsInAQuorumWithoutReplicas(t *testing.T) {
+	playSeeds(t, 2, func(seed uint64) *world {
+		w := newLastingWorld(situation{durability: "quorum", primary: well, replicas: []state{well, well}}, seed)
+		defer w.end()
+		for _, s := range w.servers {
+			if s != w.clients.primary {
+				w.evictForGood(s)
+			}
+		}
+		w.run(w.now + 20*time.Second)
+		w.clients.primary.killContainer()
+		w.run(w.now + 10*time.Second)
+		w.mutation.auto = true
+		w.api.promise(durabilityOf(auto))
+		if !w.serves(5*time.Second, time.Second) {
+			w.fail("G18: no write after the change to mode Auto: %s", w.primaryAvailable().Message)
+		}
+		return w
+	})
+}
+
 // In this seed, an order to go on alone arrived after a deposed operator had raised the promise, on the strength of its own old order.
 func TestALateOrderLeavesNoPrimaryAloneUnnoticed(t *testing.T) {
 	playSeeds(t, 1, func(uint64) *world { return scenario(mutation{quorum: true, auto: true, losesPower: true})(54) })

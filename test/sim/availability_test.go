@@ -153,9 +153,11 @@ func (w *world) strike(s situation, o order) {
 	primary := w.clients.primary
 	replicas := slices.DeleteFunc(slices.Clone(w.servers), func(other *server) bool { return other == primary })
 	var lead time.Duration
-	for _, r := range s.replicas {
+	for n, r := range s.replicas {
 		lead = max(lead, r.lead)
+		w.showEarlierCrash(r, replicas[n])
 	}
+	w.showEarlierCrash(s.primary, primary)
 	primaryAt, replicasAt := lead, lead
 	switch o {
 	case replicasFirst:
@@ -178,6 +180,14 @@ func (w *world) strike(s situation, o order) {
 	}
 	begin(primaryAt, s.primary, primary)
 	w.run(w.now + max(primaryAt, replicasAt) + 10*time.Millisecond) // for the bytes that are on their way
+}
+
+// showEarlierCrash has a pod's status tell of a restart a while ago, if the state needs one. Only mode Auto heeds that.
+func (w *world) showEarlierCrash(state state, s *server) {
+	if state.hasCrashed && w.mutation.auto {
+		s.restarts, s.endedAt = 1, max(1, s.startedAt)
+		w.run(w.now + 2*time.Second)
+	}
 }
 
 // serves reports whether writes are acknowledged steadily, after no pause longer than a bound.

@@ -16,7 +16,7 @@ import (
 type connection struct {
 	session servertest.Session
 	replies []reply // unsent
-	mark    int     // of replies
+	marks   []int   // how many replies lie before each, behind the one before
 	stalled bool
 	wrote   int  // its last write; 0: none
 	waits   bool // it is in WAITAOF for that
@@ -143,11 +143,10 @@ func (s *server) endTurn() {
 		switch c := decision.Session.Client.(*connection); decision.Action {
 		case servertest.Release:
 			s.send(c, len(c.replies))
-			c.mark = 0
+			c.marks = nil
 			c.session.Drained()
 		case servertest.Advance:
-			s.send(c, c.mark)
-			c.mark = len(c.replies)
+			s.advance(c, decision.Passed)
 		case servertest.Stall:
 			c.stalled = true
 		case servertest.Drop:
@@ -164,6 +163,18 @@ func (s *server) endTurn() {
 			c.stalled = false
 		}
 	}
+}
+
+func (s *server) advance(c *connection, passed int) {
+	for _, replies := range c.marks[:passed] {
+		s.send(c, replies)
+	}
+	c.marks = c.marks[passed:]
+	unmarked := len(c.replies)
+	for _, replies := range c.marks {
+		unmarked -= replies
+	}
+	c.marks = append(c.marks, unmarked)
 }
 
 func (s *server) send(c *connection, replies int) {
@@ -198,6 +209,7 @@ func (s *server) checkReply(r reply) {
 		return
 	case s.config.AppendFsync == "always":
 		survives = servertest.PowerLoss
+	case s.syncReplicas > 0 && s.buffered:
 	case s.syncReplicas > 0:
 		survives = servertest.PodLoss
 	case s.excusedAt >= r.made:

@@ -37,6 +37,8 @@ type state struct {
 	name  string
 	lead  time.Duration
 	begin func(w *world, s *server)
+	// hasCrashed says that the state follows earlier crashes, which the pod's status shows.
+	hasCrashed bool
 }
 
 var (
@@ -45,7 +47,7 @@ var (
 	statesOfAnyInstance = []state{
 		well,
 		{name: "killed", begin: func(_ *world, s *server) { s.killKeepingPod() }},
-		{name: "backed-off", begin: func(_ *world, s *server) { s.restarts = 5; s.killForgetting() }},
+		{name: "backed-off", begin: func(_ *world, s *server) { s.restarts = 5; s.killForgetting() }, hasCrashed: true},
 		{name: "crash-loop", begin: func(_ *world, s *server) { s.lasting.crashes = true; s.killForgetting() }},
 		{name: "frozen", begin: func(_ *world, s *server) { s.lasting.frozen = true; s.prolongFaults() }},
 		{name: "node-cut", begin: (*world).cutNode},

@@ -60,6 +60,7 @@ type memory struct {
 	// For checkReply.
 	terms                 int // counts the changes of what a reply promises
 	syncReplicas          int
+	buffered              bool // the operator lets shared memory count
 	promised              promise
 	holderCount           holderCount
 	untimed               []int         // the writes of this iteration
@@ -375,7 +376,7 @@ func (s *server) noteTerms() {
 	if !s.core.Quorum() {
 		n = 0 // checkGrace has the rule for a loss bound
 	}
-	if n != s.syncReplicas {
-		s.syncReplicas, s.terms = n, s.terms+1
+	if buffered := s.node.Sync().Buffered; n != s.syncReplicas || buffered != s.buffered {
+		s.syncReplicas, s.buffered, s.terms = n, buffered, s.terms+1
 	}
 }

@@ -18,6 +18,8 @@ type Observers struct {
 	Blocked  *blocked.Table
 	Tracking *tracking.Table
 	Revealed revealed.Writes
+	// Tail is what Revealed begins with if this process's first role is that of a primary in quorum mode.
+	Tail *revealed.Tail
 	// Also is told of each changed key, unless it is nil.
 	Also func(db int, key []byte)
 

@@ -20,7 +20,7 @@ type Output struct {
 
 	sent         int // of Buf, like the next two
 	released     int
-	mark         int    // see Advance
+	marks        []int  // see Advance
 	withdrawable []span // of the replies that are not released, in order
 	weighedAt    int    // what all loans kept when LoansHaveGrown last weighed
 	mapping      buffer // where Buf was moved when it became large; zero: nowhere
@@ -36,11 +36,16 @@ func (o *Output) Unsent() int { return len(o.Buf) - o.sent }
 func (o *Output) Held() int { return len(o.Buf) - o.released }
 
 // Release lets all replies so far leave.
-func (o *Output) Release() { o.released, o.mark, o.withdrawable = len(o.Buf), 0, o.withdrawable[:0] }
+func (o *Output) Release() {
+	o.released, o.marks, o.withdrawable = len(o.Buf), o.marks[:0], o.withdrawable[:0]
+}
 
-// Advance lets those leave that were there at the last Advance.
-func (o *Output) Advance() {
-	o.released, o.mark = max(o.released, o.mark), len(o.Buf)
+// Advance lets the replies before so many marks leave, removes these marks, and adds one behind the last reply.
+func (o *Output) Advance(passed int) {
+	if passed > 0 {
+		o.released = max(o.released, o.marks[passed-1])
+	}
+	o.marks = append(slices.Delete(o.marks, 0, passed), len(o.Buf))
 	o.withdrawable = slices.DeleteFunc(o.withdrawable, func(s span) bool { return s.from < o.released })
 }
 
@@ -81,7 +86,8 @@ func (p *Pool) Send(k *Socket, o *Output) (n int, errno syscall.Errno) {
 func (p *Pool) compact(o *Output) {
 	switch gone := o.sent; {
 	case gone == len(o.Buf):
-		o.sent, o.released, o.mark = 0, 0, 0
+		o.sent, o.released = 0, 0
+		clear(o.marks) // they keep their number, by which Advance finds the later ones
 		if cap(o.Buf) > KeepOut {
 			p.Reclaim(o)
 		} else {
@@ -96,7 +102,10 @@ func (p *Pool) compact(o *Output) {
 		for i, s := range o.withdrawable {
 			o.withdrawable[i] = span{s.from - gone, s.to - gone}
 		}
-		o.sent, o.released, o.mark = 0, o.released-gone, max(0, o.mark-gone)
+		for i, mark := range o.marks {
+			o.marks[i] = max(0, mark-gone)
+		}
+		o.sent, o.released = 0, o.released-gone
 		p.Fit(o)
 	}
 }
@@ -104,6 +113,7 @@ func (p *Pool) compact(o *Output) {
 // Discard removes all replies.
 func (p *Pool) Discard(o *Output) {
 	p.Cut(o, 0)
-	o.Buf, o.sent, o.released, o.mark, o.withdrawable = nil, 0, 0, 0, nil
+	o.Buf, o.sent, o.released, o.withdrawable = nil, 0, 0, nil
+	clear(o.marks)
 	p.Fit(o)
 }

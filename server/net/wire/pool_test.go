@@ -49,15 +49,18 @@ func TestExactlyWhatWasReleasedIsSent(t *testing.T) {
 	p, dice, buf := NewPool(&testMemory{}, nil), rand.New(rand.NewPCG(1, 2)), make([]byte, 1<<20)
 	var o Output
 	var all, got []byte
-	released, mark := 0, 0 // of all
+	released, marks := 0, []int(nil) // of all
 	for i := range 2000 {
 		switch dice.IntN(5) {
 		case 0:
 			o.Release()
-			released = len(all)
+			released, marks = len(all), nil
 		case 1, 2:
-			o.Advance()
-			released, mark = max(released, mark), len(all)
+			passed := dice.IntN(len(marks) + 1)
+			if o.Advance(passed); passed > 0 {
+				released = marks[passed-1]
+			}
+			marks = append(marks[passed:], len(all))
 		default:
 			reply := bytes.Repeat([]byte{byte(i)}, 1<<dice.IntN(19))
 			o.Buf, all = append(o.Buf, reply...), append(all, reply...)

@@ -12,10 +12,10 @@ func (o *Output) MarkWithdrawable(from int) {
 	}
 }
 
-// Withdraw puts a text in the place of each withdrawable reply, and returns how many those were. It removes the mark of Advance.
+// Withdraw puts a text in the place of each withdrawable reply, and returns how many those were. It removes the marks of Advance.
 func (p *Pool) Withdraw(o *Output, text []byte) (replies int) {
 	spans := o.withdrawable
-	o.withdrawable, o.mark = spans[:0], 0
+	o.withdrawable, o.marks = spans[:0], o.marks[:0]
 	if len(spans) == 0 {
 		return 0
 	}

@@ -23,6 +23,8 @@ type Log interface {
 	// Confirmed notes for the next process that this replica has acknowledged nothing beyond an offset of the history id, and that
 	// no earlier process has. An offset of 0 withdraws the note.
 	Confirmed(id string, offset int64)
+	// Safe notes for the next process that replies may show the history id up to an offset.
+	Safe(id string, offset int64)
 	// Rename records that the stream has another replication ID from the position on.
 	Rename(at aof.Position)
 	// Rotate begins another file at the position.
@@ -153,14 +155,17 @@ func (c *Core) SetStopping(on bool) {
 }
 
 // applyBuffering tells the Log whether a write in shared memory counts as written. Shared memory is lost with the pod,
-// so it does not count during a shutdown, when the pod may soon be gone. Nor does shared memory count in quorum mode: there the
-// AOF must have every acknowledged write even after the loss of the pod, or an election would have to ask a person.
+// so it does not count during a shutdown, when the pod may soon be gone. In quorum mode shared memory counts only if the operator says
+// so: otherwise the AOF has every acknowledged write even after the loss of the pod, which can spare an election from waiting.
 // Nor does it count where no other instance gets the write: see fileIsOnlyCopy.
 func (c *Core) applyBuffering() {
-	if c.log.queue != nil {
-		c.log.onlyCopy = c.fileIsOnlyCopy()
-		c.log.queue.SetBuffered(!c.Quorum() && !c.stopping && !c.log.onlyCopy)
+	l := &c.log
+	if l.queue == nil {
+		return
 	}
+	inPod := c.quorumCountsMemory()
+	l.onlyCopy, l.claim.wasInPod = c.fileIsOnlyCopy(), l.claim.wasInPod || inPod
+	l.queue.SetBuffered((inPod || !c.Quorum()) && !c.stopping && !l.onlyCopy)
 }
 
 // position returns the present end of the stream, in the form in which the AOF records positions.

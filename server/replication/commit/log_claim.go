@@ -10,6 +10,7 @@ type Claim uint8
 // The claims.
 const (
 	ClaimsNothing Claim = iota // the AOF may lack acknowledged writes
+	ClaimsInPod                // as ClaimsWritten, but the writes that the quorum keeps may be in shared memory too
 	ClaimsWritten              // the AOF has all acknowledged writes, unless the machine has gone down
 	ClaimsSynced               // the AOF has all acknowledged writes, even after a power loss
 )
@@ -25,6 +26,7 @@ type claim struct {
 	intact       bool   // when this process started, the AOF had all that earlier processes had written
 	filesIntact  bool   // that was true but for the shared memory
 	hasAllWrites bool   // this instance lacks no acknowledged write
+	wasInPod     bool   // this process has counted shared memory in quorum mode
 	mustReach    Ticket // the AOF must reach this ticket before a larger Claim is true of earlier writes
 }
 
@@ -36,7 +38,8 @@ func (c *Core) FoundIntact() {
 // FoundLoss undoes FoundIntact, because the AOF has turned out to lack writes.
 func (c *Core) FoundLoss() { c.log.claim.intact, c.log.claim.hasAllWrites = false, false }
 
-// FoundNoSharedMemory is FoundLoss if only the writes are missing that had waited in shared memory.
+// FoundNoSharedMemory is FoundLoss if only the writes are missing that had waited in shared memory, and the last process has
+// claimed more than ClaimsInPod.
 func (c *Core) FoundNoSharedMemory() {
 	c.log.claim.filesIntact = c.log.claim.intact
 	c.FoundLoss()
@@ -56,6 +59,13 @@ func (c *Core) noteAcknowledgement() {
 	c.log.queue.Confirmed(c.node.History().ID, offset)
 }
 
+// noteSafe lets a primary that restarts in its pod answer reads of old keys before any replica is back.
+func (c *Core) noteSafe() {
+	if safe := min(c.quorum.held, c.log.safe); c.log.queue != nil && safe > c.tickets.floor {
+		c.log.queue.Safe(c.node.History().ID, c.tickets.offset(safe))
+	}
+}
+
 // Unvouch records that acknowledged writes may be missing. KeepClaim then stores ClaimsNothing, unless the AOF is
 // complete and the instance has caught up with its primary.
 func (c *Core) Unvouch() { c.log.claim.hasAllWrites = false }
@@ -66,15 +76,23 @@ func (c *Core) Intact() bool { return c.log.claim.intact }
 // Claimed returns the largest Claim that may be on the disk.
 func (c *Core) Claimed() Claim { return c.log.claim.stored }
 
-// ConfiguredClaim returns the largest Claim that appendonly and appendfsync allow.
+// ConfiguredClaim returns the largest Claim that appendonly, appendfsync and the operator's terms allow.
 func (c *Core) ConfiguredClaim() Claim {
 	switch cfg := c.host.Config(); {
 	case !cfg.AppendOnly:
 		return ClaimsNothing
 	case cfg.AppendFsync == "always", c.alone():
 		return ClaimsSynced
+	case c.node.Sync().Buffered:
+		return ClaimsInPod
 	}
 	return ClaimsWritten
+}
+
+// quorumCountsMemory reports whether shared memory counts as written although replies wait for replicas. That begins only when
+// no Claim on the disk says otherwise.
+func (c *Core) quorumCountsMemory() bool {
+	return c.node.Sync().Buffered && c.log.claim.stored <= ClaimsInPod
 }
 
 // AppendOnly returns the effective value of appendonly. The AOF stays on after CONFIG SET appendonly no for as long as
@@ -113,10 +131,13 @@ func (c *Core) ApplySyncPolicy() {
 	}
 }
 
-// Reconfigured is called when the configured or the effective value of appendonly or appendfsync has changed.
+// Reconfigured is called when anything has changed that ConfiguredClaim or SyncPolicy depend on.
 // Reconfigured applies the new policy, and brings the stored Claim in line.
 func (c *Core) Reconfigured() {
 	c.ApplySyncPolicy()
+	if c.node.Sync().Buffered || c.log.claim.wasInPod {
+		c.applyBuffering()
+	}
 	c.log.claim.mustReach = c.log.lastChange // the writes so far may have been acknowledged under a weaker policy
 	c.KeepClaim()
 }
@@ -145,8 +166,11 @@ func (c *Core) KeepClaim() {
 	if state.hasAllWrites {
 		want = c.ConfiguredClaim()
 	}
-	if want == ClaimsSynced {
+	switch {
+	case want == ClaimsSynced:
 		reached = p.Synced
+	case want == ClaimsWritten && state.wasInPod:
+		reached = p.InFile
 	}
 	isTrue := p.Complete && c.tickets.of(reached) >= state.mustReach
 	diskMayClaimLess := want > state.stored || state.unsure

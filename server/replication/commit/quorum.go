@@ -65,7 +65,7 @@ func syncTerms(epoch uint64, t *instance.SyncTerms) link.SyncTerms {
 	if t == nil || t.Replicas == 0 {
 		return link.SyncTerms{Epoch: epoch, Alone: t != nil && t.Alone}
 	}
-	return link.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, Epoch: epoch, MaxLoss: millis(t.MaxLossMillis)}
+	return link.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, Epoch: epoch, MaxLoss: millis(t.MaxLossMillis), Buffered: t.Buffered}
 }
 
 // setSync applies the operator's quorum settings. Tracking starts afresh if the quorum is turned on or off, if the loss bound
@@ -75,6 +75,9 @@ func syncTerms(epoch uint64, t *instance.SyncTerms) link.SyncTerms {
 // has kept none, and passes 0.
 func (c *Core) setSync(t link.SyncTerms, before time.Duration) {
 	aloneChanges := t.Alone != c.alone()
+	if t.Buffered != c.node.Sync().Buffered {
+		defer c.Reconfigured()
+	}
 	c.node.SetSync(t)
 	on := t.Replicas > 0 || t.Alone
 	if on == c.quorum.on && t.MaxLoss == c.quorum.maxLoss && !aloneChanges {
@@ -139,6 +142,7 @@ func (c *Core) countAcks() {
 	}
 	acked := int64(held - q.held)
 	q.held, c.sessions.needRecheck = held, true
+	c.noteSafe()
 	if c.bounded() {
 		c.pace(acked, now)
 	}

@@ -1,9 +1,11 @@
 package commit
 
+import "slices"
+
 // Action is what the host does with a client's unsent replies.
 //
-// The host may keep a mark in each client's output buffer. The replies before the mark can leave while later replies
-// still wait.
+// The host keeps marks in each client's output buffer. The replies before a mark can leave while later replies still wait. So on
+// a connection that many callers share, each reply waits for its own round trip, and not for that of a later write.
 type Action uint8
 
 // The actions. The zero value sends nothing.
@@ -12,10 +14,10 @@ const (
 	Hold Action = iota
 	// Stall keeps the replies, and runs no more of the client's requests until Ready.Resume.
 	Stall
-	// Advance sends the replies before the mark, if there is a mark, and moves the mark behind the last reply. Without
+	// Advance removes the first Reply.Passed marks, sends the replies before them, and adds a mark behind the last reply. Without
 	// Advance, a client that pipelines writes without a pause would never get a reply.
 	Advance
-	// Release sends all replies, and removes the mark.
+	// Release sends all replies, and removes all marks.
 	Release
 	// Drop closes the connection without sending any reply.
 	Drop
@@ -25,7 +27,11 @@ const (
 type Reply struct {
 	Session *Session // the client
 	Action  Action   // what the host does with the client's unsent replies
+	Passed  int      // how many marks Advance removes
 }
+
+// mostMarks bounds the marks of a client whose replies wait for long. Further replies get a common mark when the first one has passed.
+const mostMarks = 32
 
 // Turn is what Ready has to know about the event-loop iteration that it ends.
 type Turn struct {
@@ -112,8 +118,8 @@ func (c *Core) stillWaits(s *Session) bool {
 	if s.waitsFor == forLease {
 		return c.leaseVerdict(s) == Wait
 	}
-	// The replies before the mark are the oldest, so no reply can leave before they do.
-	verdict, why := c.check(s.mark, &replyNeed)
+	// No reply can leave before the oldest do.
+	verdict, why := c.check(s.firstMark(), &replyNeed)
 	switch {
 	case verdict != Wait:
 		return false
@@ -143,12 +149,14 @@ func (c *Core) decide(busy *Session, r *Ready) {
 		if s.closed {
 			continue
 		}
-		action, why := c.judge(s)
+		reply := Reply{Session: s}
+		var why waitReason
+		reply.Action, reply.Passed, why = c.judge(s)
 		c.setWaitReason(s, why)
 		if why != notWaiting {
 			c.park(s)
 		}
-		r.Replies = append(r.Replies, Reply{s, action})
+		r.Replies = append(r.Replies, reply)
 	}
 	clear(all.pending[len(remaining):])
 	all.pending = remaining
@@ -156,26 +164,30 @@ func (c *Core) decide(busy *Session, r *Ready) {
 
 // judge is the one rule by which replies leave. judge returns what the host is to do with the session's unsent replies,
 // and what the replies that stay behind wait for.
-func (c *Core) judge(s *Session) (Action, waitReason) {
+func (c *Core) judge(s *Session) (action Action, passed int, why waitReason) {
 	revealed := c.revealed(s)
 	lease := c.leaseVerdict(s)
 	verdict, why := c.check(revealed, &replyNeed)
 	switch {
 	case s.mustDrop, lease == Unknown, verdict == Unknown:
-		return Drop, notWaiting
-	case lease == Wait && why == forQuorum && !c.quorumAllows(s.mark):
-		return Hold, forQuorum // as in stillWaits
+		return Drop, 0, notWaiting
+	case lease == Wait && why == forQuorum && !c.quorumAllows(s.firstMark()):
+		return Hold, 0, forQuorum // as in stillWaits
 	case lease == Wait:
 		c.awaitConfirmation(c.host.Elapsed())
-		return Stall, forLease
+		return Stall, 0, forLease
 	case verdict == Safe:
-		s.mark, s.sent = 0, max(s.sent, revealed)
-		return c.verified(Release, revealed), notWaiting
-	case c.Check(s.mark, replyNeed) == Wait:
-		return Hold, why
+		s.marks, s.sent = s.marks[:0], max(s.sent, revealed)
+		return c.verified(Release, revealed), 0, notWaiting
 	}
-	// The newest replies have to wait, but the replies before the mark, if there are any, may leave.
-	released := s.mark
-	s.mark, s.sent = revealed, max(s.sent, released)
-	return c.verified(Advance, released), why
+	// The newest replies have to wait, but those before some marks may leave.
+	var released Ticket
+	for ; passed < len(s.marks) && c.Check(s.marks[passed], replyNeed) != Wait; passed++ {
+		released = s.marks[passed]
+	}
+	if passed == 0 && (len(s.marks) == mostMarks || slices.Contains(s.marks, revealed)) {
+		return Hold, 0, why
+	}
+	s.marks, s.sent = append(slices.Delete(s.marks, 0, passed), revealed), max(s.sent, released)
+	return c.verified(Advance, released), passed, why
 }

@@ -20,6 +20,8 @@ import (
 
 // rig is a primary with one client and, in a cluster of two, one replica.
 type rig struct {
+	remembered int64 // an offset
+
 	*model.Host
 	t         *testing.T
 	ledger    *role.Ledger
@@ -153,6 +155,12 @@ var actions = map[string]func(*rig){
 		r.Core.Acknowledged()
 	},
 
+	"buffered": func(r *rig) {
+		r.setTerms(instance.SyncTerms{Replicas: 1, Instances: []string{replicaID}, Buffered: true})
+	},
+	"remember": func(r *rig) { r.remembered = r.Core.Node().Offset() },
+	"ack-that": func(r *rig) { r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d", r.remembered))) },
+
 	"elect-again": func(r *rig) { r.promote(3) },
 	"succeed": func(r *rig) {
 		r.accepts(r.Core.Promote(instance.PromoteRequest{Epoch: 2, Members: 2, LeaseMillis: 1000, PatienceMillis: 5000}, nil))
@@ -162,6 +170,7 @@ var actions = map[string]func(*rig){
 var observations = map[string]func(*rig) any{
 	"reply":     func(r *rig) any { return r.endTurn(commit.Turn{}) },
 	"busy":      func(r *rig) any { return r.endTurn(commit.Turn{Busy: &r.client}) },
+	"passed":    func(r *rig) any { return r.ready.Replies[0].Passed },
 	"watched":   func(r *rig) any { return len(r.ready.Watched) > 0 },
 	"resumed":   func(r *rig) any { return r.ready.Resume },
 	"refuses":   func(r *rig) any { return r.Core.Refuses() },
@@ -179,7 +188,7 @@ var observations = map[string]func(*rig) any{
 	"waited":    func(r *rig) any { return time.Duration(r.status().Pacing.HeldMillis) * time.Millisecond },
 	"culprit":   func(r *rig) any { st := r.status(); return st.HoldsWritersFor(st.Replicas[0]) },
 	"settled":   func(r *rig) any { return r.status().Sync.Settled },
-	"claim":     func(r *rig) any { return []string{"nothing", "written", "synced"}[r.disk.Claim] },
+	"claim":     func(r *rig) any { return []string{"nothing", "in-pod", "written", "synced"}[r.disk.Claim] },
 	"fed":       func(r *rig) any { return r.replica.Status(0).SentOffset == r.Core.Node().Offset() },
 	"short":     func(r *rig) any { return r.Core.ShortOf(r.Core.Node().History().ID, r.Core.Node().Offset()) != nil },
 	"database":  func(r *rig) any { _, _, end := r.disk.Read(); return end.DB },
@@ -232,8 +241,12 @@ func (r *rig) promote(epoch uint64) {
 }
 
 func (r *rig) setSync(replicas int) {
+	r.setTerms(instance.SyncTerms{Replicas: replicas, Instances: []string{replicaID}})
+}
+
+func (r *rig) setTerms(terms instance.SyncTerms) {
 	r.accepts(r.Core.SetTerms(instance.TermsRequest{Epoch: 1, BootID: "boot", StatusSeq: r.status().Seq,
-		Members: 2, LeaseMillis: 1000, Sync: &instance.SyncTerms{Replicas: replicas, Instances: []string{replicaID}}}))
+		Members: 2, LeaseMillis: 1000, Sync: &terms}))
 }
 
 func (r *rig) answer() {

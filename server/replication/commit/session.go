@@ -8,10 +8,10 @@ type Session struct {
 	// read, or that a push in its output tells of. The host sets both. Seen counts only in quorum mode.
 	Wrote, Seen Ticket
 
-	mark            Ticket // what the replies before the host's mark reveal (see Action); 0 if there is no mark
-	sent            Ticket // what the replies that have already left reveal
-	leaseGeneration uint64 // the generation whose lease the unsent replies need; 0 if they need no lease
-	watch           *watch // what the client's WAIT or WAITAOF waits for; nil if the client is in neither
+	marks           []Ticket // what the replies before each of the host's marks reveal (see Action), the oldest first
+	sent            Ticket   // what the replies that have already left reveal
+	leaseGeneration uint64   // the generation whose lease the unsent replies need; 0 if they need no lease
+	watch           *watch   // what the client's WAIT or WAITAOF waits for; nil if the client is in neither
 
 	waitsFor waitReason // what the unsent replies wait for
 	pending  bool       // the session is in sessions.pending
@@ -47,6 +47,14 @@ func (s *Session) Held() bool { return s.waitsFor == forQuorum || s.waitsFor == 
 // AwaitsQuorum reports whether the session's replies wait for the quorum.
 func (s *Session) AwaitsQuorum() bool { return s.waitsFor == forQuorum }
 
+// firstMark returns what the session's oldest waiting replies reveal, or 0 if there is no mark.
+func (s *Session) firstMark() Ticket {
+	if len(s.marks) == 0 {
+		return 0
+	}
+	return s.marks[0]
+}
+
 // Drained is called when the host has sent all of the session's replies. The session then no longer needs a lease.
 func (s *Session) Drained() { s.leaseGeneration = 0 }
 
@@ -63,7 +71,7 @@ func (c *Core) Submitted() []*Session { return c.sessions.pending }
 
 // Withdraw is called when the host has replaced waiting replies by errors, so that the rest show no more than seen.
 func (c *Core) Withdraw(s *Session, seen Ticket) {
-	s.Seen, s.mark = seen, 0
+	s.Seen, s.marks = seen, s.marks[:0]
 	c.Submit(s)
 }
 

@@ -28,7 +28,7 @@ func (c *Core) Describe(st *instance.Status, now time.Duration) {
 		st.Lease = &lease
 	}
 	if st.Sync != nil {
-		st.Sync.Stuck = c.Stuck()
+		st.Sync.Stuck, st.Sync.Buffered = c.Stuck(), c.node.Sync().Buffered || c.Claimed() == ClaimsInPod
 	}
 	if st.Sync != nil && c.bounded() {
 		st.Sync.Settled = st.Sync.Settled && !c.quorum.phasesIn()

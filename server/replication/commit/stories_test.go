@@ -26,7 +26,7 @@ func TestStories(t *testing.T) {
 		"but for one that fails":                           "standalone everysec stopping disk fails write reply=advance disk 40ms reply=none refuses=true works disk reply=release refuses=false",
 		"who was answered can read while it fails":         "standalone everysec stopping write reply=advance 40ms reply=release fails disk poll ping reply=release",
 		"a disk that hangs counts as failed":               "standalone always write reply=advance 4s poll refuses=false 1s poll refuses=true",
-		"a client that never pauses gets its replies":      "standalone always write reply=advance write reply=hold step step reply=advance power=1 disk reply=release",
+		"a client that never pauses gets its replies":      "standalone always write reply=advance write reply=advance passed=0 step step reply=advance power=1 disk reply=release",
 		"nobody waits for an AOF that is off":              "standalone always write reply=advance off reply=release",
 		"a slow script's own client gets nothing":          "standalone write busy=none reply=release",
 		"no base is cut within a script":                   "standalone always group rewrite rewriting=false",
@@ -73,6 +73,13 @@ func TestStories(t *testing.T) {
 		"a fenced primary cannot know":               "cluster quorum write reply=advance epoch reply=drop",
 		"leaving the mode lets replies go":           "cluster quorum write reply=advance async reply=release",
 		"the mode is in force when the file has all": "cluster everysec disk write reply=release quorum reply=none 40ms reply=none ack settled=false disk settled=true",
+
+		"a reply does not wait for the round trip of a later write": "cluster quorum write reply=advance write remember reply=advance " +
+			"passed=0 write reply=advance ack-that reply=advance passed=2 ack reply=release",
+		"shared memory counts once the volume says so": "cluster everysec disk claim disk claim=written buffered write reply=advance " +
+			"disk claim=in-pod reply=none ack reply=release write reply=advance ack reply=release kill=2 pod=1",
+		"and the volume says otherwise only when the file has all": "cluster everysec disk claim buffered disk write reply=advance " +
+			"ack reply=release quorum claim=in-pod disk claim disk claim=written pod=1",
 
 		"silent replicas have writes refused, and replies wait on": "cluster quorum write reply=advance 3s tick reply=none refuses=false " +
 			"1s tick grant reply=none refuses=true ack reply=release refuses=false",

@@ -42,7 +42,7 @@
 //	slow.go      a link that is slower than the writes. shortcut.go: when a full resync is quicker over it than a partial one
 //	disk.go      what is kept of the stream beyond the end of the process
 //	lease.go     heartbeats, for the lease of a primary in a cluster
-//	quorum.go    how much of the stream enough replicas hold
+//	quorum.go    how much of the stream enough replicas hold. prompt.go: which of them read each write at once
 //	writes.go    where the last write ends, as opposed to heartbeats
 //	drain.go     before a new epoch: applying what the old primary has already sent
 //	stream_clock.go  the primary's timestamps in the stream

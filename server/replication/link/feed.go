@@ -66,6 +66,8 @@ type Feed struct {
 	received int64         // the offset up to which a replica of the cluster has said that it has received the stream
 	since    time.Duration // when it asked for a snapshot
 
+	promptness promptness
+
 	head     []byte    // lines of the handshake
 	snapshot *Snapshot // the snapshot that is being made for it
 	sockets  *sockets  // sends that snapshot to this replica and others; nil: it comes as a file

@@ -26,7 +26,8 @@ type Node struct {
 	verdicts      verdicts
 	quiet         quietEnd
 	quorum        quorum
-	askedForSyncs bool // the replicas were last told that only their disks count
+	askedForSyncs bool          // the replicas were last told that only their disks count
+	promptSince   time.Duration // when all replicas were last asked to be prompt
 	caughtUp      bool
 	snapshot      *Snapshot // the one that is being made, for replicas or for the disk; nil: none is
 	others        bool      // a replica that is not a Lockstep server has followed

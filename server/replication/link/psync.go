@@ -218,7 +218,9 @@ func (f *Feed) Acknowledge(words [][]byte) {
 			f.diskNext = max(f.diskNext, n+1)
 		}
 	}
-	f.node.countAck(f)
+	if hasNewWrites, wasNeeded := f.node.countAck(f); hasNewWrites {
+		f.judgeAck(wasNeeded)
+	}
 	if opened {
 		f.kick()
 	}

@@ -21,6 +21,8 @@ type SyncTerms struct {
 	MaxLoss time.Duration
 	// Alone, with 0 Replicas, says that this server's own disk has to hold a write instead.
 	Alone bool
+	// Buffered says that this server's own copy of a write may wait in shared memory.
+	Buffered bool
 }
 
 // prompt reports whether every reply waits for replicas.
@@ -45,6 +47,7 @@ func (n *Node) SetSync(t SyncTerms) {
 	q := &n.quorum
 	samePromise := q.terms.Replicas == t.Replicas && q.terms.MaxLoss == t.MaxLoss && q.terms.Alone == t.Alone
 	if samePromise && q.terms.Epoch == t.Epoch && slices.Equal(q.terms.Instances, t.Instances) {
+		q.terms = t
 		return
 	}
 	before, asked := *q, q.terms.prompt()
@@ -97,17 +100,21 @@ func (n *Node) Settled() bool {
 	return n.quorum.terms.Replicas == 0 || n.quorum.common >= n.quorum.since
 }
 
-// countAck records the acknowledgement of a replica, if it counts.
-func (n *Node) countAck(f *Feed) {
+// countAck records the acknowledgement of a replica, if it counts. wasNeeded says that some of those bytes still lacked the quorum.
+func (n *Node) countAck(f *Feed) (hasNewWrites, wasNeeded bool) {
 	q := &n.quorum
 	if q.terms.Replicas == 0 || f.hello == nil || f.hello.Epoch != q.terms.Epoch || !f.progress.HasAcked {
-		return
+		return false, false
 	}
 	i := slices.Index(q.terms.Instances, f.hello.InstanceID)
-	if held := f.holds(); i >= 0 && held > q.acked[i] {
-		q.acked[i] = held
-		q.reckon()
+	held := f.holds()
+	if i < 0 || held <= q.acked[i] {
+		return false, false
 	}
+	hasNewWrites, wasNeeded = q.acked[i] < n.LastWrite(), held > q.held
+	q.acked[i] = held
+	q.reckon()
+	return hasNewWrites, wasNeeded
 }
 
 // holds returns up to where the replica has the stream: on its disk, if each write has to be on
@@ -149,6 +156,7 @@ func (n *Node) askForPromptAcks(on bool) {
 	case !n.leads: // the stream is another server's
 	case on:
 		n.AppendControl(replication.GetAckAlways)
+		n.beginContest()
 		if n.askedForSyncs = n.countsSyncs(); n.askedForSyncs {
 			n.AppendControl(replication.GetAckSynced)
 		}
@@ -190,8 +198,8 @@ func (u *Uplink) noteCaughtUp() {
 	}
 }
 
-// AcknowledgesAtOnce reports whether the primary's replies wait for this replica.
-func (u *Uplink) AcknowledgesAtOnce() bool { return u.stream != nil && u.stream.atOnce }
+// IsAwaited reports whether the primary's replies usually wait for this replica.
+func (u *Uplink) IsAwaited() bool { return u.stream != nil && u.stream.atOnce && !u.stream.batches }
 
 // AnswerGetAck handles GETACK in the stream of the primary. Its word says how often to
 // acknowledge from now on; "*", which other servers send, does not change that.
@@ -199,11 +207,13 @@ func (u *Uplink) AnswerGetAck(word []byte) {
 	if s := u.stream; s != nil {
 		switch string(word) {
 		case replication.Always:
-			s.atOnce, s.synced = true, false
+			s.atOnce, s.synced, s.batches = true, false, false
 		case replication.Seldom:
 			s.atOnce, s.synced = false, false
 		case replication.Synced:
 			s.synced = true
+		default:
+			s.batches = s.batches || (u.via.Hello != nil && string(word) == replication.InBatches+u.via.Hello.InstanceID)
 		}
 	}
 	u.Acknowledge()

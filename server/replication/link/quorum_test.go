@@ -146,8 +146,8 @@ func TestThePrimarySaysHowOftenToAcknowledge(t *testing.T) {
 		{"*", true, true}, {replication.Seldom, false, false},
 	} {
 		s.Uplink().AnswerGetAck([]byte(step.word))
-		if s.Uplink().AcknowledgesAtOnce() != step.atOnce || s.OwesSyncs() != step.synced {
-			t.Errorf("after %s: at once %t, synced %t", step.word, s.Uplink().AcknowledgesAtOnce(), s.OwesSyncs())
+		if s.Uplink().IsAwaited() != step.atOnce || s.OwesSyncs() != step.synced {
+			t.Errorf("after %s: at once %t, synced %t", step.word, s.Uplink().IsAwaited(), s.OwesSyncs())
 		}
 	}
 }

@@ -44,6 +44,7 @@ type applied struct {
 	told     int64 // the last received offset reported on this link; -1: none
 	atOnce   bool  // the primary has asked for acknowledgements of everything at once
 	synced   bool  // and for a sync of everything
+	batches  bool  // but other replicas are quicker, so writes may gather before they are applied
 	kept     int64 // what was last told to be on the disk
 }
 

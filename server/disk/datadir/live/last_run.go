@@ -30,10 +30,14 @@ const (
 	runLost = "writes may be lost"
 )
 
+// runInPod follows the boot ID for commit.ClaimsInPod.
+const runInPod = " with shared memory"
+
 // LastRun is what earlier processes have left in the log.
 type LastRun struct {
 	Intact  bool // everything that they wrote to it
 	Orderly bool // everything that they executed
+	InPod   bool // without the shared memory, the log may lack writes that the quorum keeps
 }
 
 // BeginRun notes that this process writes the log from now on, and returns what earlier processes
@@ -44,14 +48,14 @@ func BeginRun(path string, synced bool) (LastRun, error) {
 		return LastRun{}, fmt.Errorf("read how the last process ended: %w", err)
 	}
 	machine := thisMachine()
-	before := strings.TrimSpace(string(last))
-	left := LastRun{Orderly: before == runOrderly}
+	before, inPod := strings.CutSuffix(strings.TrimSpace(string(last)), runInPod)
+	left := LastRun{Orderly: before == runOrderly, InPod: inPod}
 	left.Intact = left.Orderly || before == machine && machine != runLost || before == runSynced
 	if !left.Intact {
 		return left, noteRun(path, runLost)
 	}
-	if left.Orderly {
-		return left, nil // that stays true until the log is replayed, and the replay notes the rest
+	if left.Orderly || left.InPod {
+		return left, nil // that stays true until the log is replayed, and this process notes the rest
 	}
 	// What a killed process has not synced is still only in the kernel.
 	return left, noteRunning(path, synced && before != machine)
@@ -120,8 +124,12 @@ func (q queue) Note(claim commit.Claim) {
 
 // NoteClaim notes what the next process may expect of the AOF. It waits for the disk.
 func NoteClaim(path string, claim commit.Claim) error {
-	if claim == commit.ClaimsNothing {
+	switch claim {
+	case commit.ClaimsNothing:
 		return noteRun(path, runLost)
+	case commit.ClaimsInPod:
+		return noteRun(path, thisMachine()+runInPod)
+	default:
+		return noteRunning(path, claim == commit.ClaimsSynced)
 	}
-	return noteRunning(path, claim == commit.ClaimsSynced)
 }

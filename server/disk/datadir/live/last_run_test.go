@@ -17,6 +17,7 @@ func TestALogIsIntactUnlessTheMachineWentDown(t *testing.T) {
 		{"the machine went down, or this is another one", "d9b2d63d-a233-4123-847a-7090d2f2e1a1", LastRun{}},
 		{"the machine went down, and the disk had each write", runSynced, LastRun{Intact: true}},
 		{"the process ended in order, before the machine did", runOrderly, LastRun{Intact: true, Orderly: true}},
+		{"the process was killed, and its quorum had counted shared memory", machine + runInPod, LastRun{Intact: true, InPod: true}},
 		{"nobody knows", "", LastRun{}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

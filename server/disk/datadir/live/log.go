@@ -171,6 +171,9 @@ func (l *Log) HasAllAcknowledged() bool {
 	return l.receipt.IsCoveredBy(l.node.History().ID, l.node.Offset())
 }
 
+// WasSafe returns up to where an earlier process, as a primary in quorum mode, knew the stream to be safe. The offset is 0 if none did.
+func (l *Log) WasSafe() (id string, offset int64) { return l.receipt.Safe() }
+
 // Find looks at the files as they are, without their lock or their shared memory.
 func (l *Log) Find(then func(*aof.Stored, error)) {
 	where := l.Where()

@@ -34,6 +34,8 @@ func (q queue) Await()                 { q.files.Await() }
 
 func (q queue) Confirmed(id string, offset int64) { q.receipt.Note(id, offset) }
 
+func (q queue) Safe(id string, offset int64) { q.receipt.NoteSafe(id, offset) }
+
 func (q queue) SetBuffered(on bool) {
 	q.buffered = on
 	q.files.SetBuffered(on)

@@ -66,7 +66,7 @@ type Disk struct {
 
 	// Claim is the note on the volume that tells the next process whether the AOF has all acknowledged writes.
 	Claim commit.Claim
-	// LostOnlyMemory says that the Claim has become ClaimsNothing only because the shared memory is gone.
+	// LostOnlyMemory says that a Claim about the files has become ClaimsNothing only because the shared memory is gone.
 	LostOnlyMemory bool
 }
 
@@ -85,7 +85,7 @@ func (d *Disk) Clone() Disk {
 // ClaimsNothing if the crash may have lost acknowledged writes, from shared memory or for want of a sync.
 func (d *Disk) SimulateCrash(c Crash, unsyncedKept int) {
 	mayLoseUnsynced := c == PowerLoss && d.Claim != commit.ClaimsSynced
-	d.LostOnlyMemory = c != Kill && d.usesMemory && !mayLoseUnsynced && d.Claim != commit.ClaimsNothing
+	d.LostOnlyMemory = c != Kill && d.usesMemory && !mayLoseUnsynced && d.Claim > commit.ClaimsInPod
 	if c == Kill {
 		for _, commands := range d.memory {
 			d.append(commands)

@@ -341,6 +341,9 @@ func (l *Log) Answered(int64) {}
 // Confirmed implements commit.Log.
 func (l *Log) Confirmed(id string, offset int64) { l.disk.receiptID, l.disk.receiptOffset = id, offset }
 
+// Safe implements commit.Log. The model has no keys, so nothing reads that note.
+func (l *Log) Safe(string, int64) {}
+
 // SetBuffered implements commit.Log.
 func (l *Log) SetBuffered(on bool) {
 	l.buffered = on
