@@ -17,7 +17,7 @@ import (
 	"github.com/lockstep-db/lockstep/test/internal/testoperator"
 )
 
-// cluster is some of our servers in quorum mode, where one replica has to hold each write. This
+// cluster is some of our servers in mode Auto, where one replica has to hold each write. This
 // program is their operator.
 type cluster struct {
 	members []*node
@@ -30,12 +30,23 @@ type node struct {
 	*server
 	api *instance.Client
 	id  string
+	// linkPort is where replicas reach it.
+	linkPort int
 }
 
 func (m *node) orders() testoperator.Orders { return testoperator.Orders{API: m.api} }
 
 // startCluster starts members, of which the first one leads. Call stop also after an error.
 func startCluster(p program, members int, lease time.Duration) (*cluster, error) {
+	c, err := startMembers(p, members, lease)
+	if err != nil {
+		return c, err
+	}
+	return c, c.assignRoles()
+}
+
+// startMembers is startCluster without any roles.
+func startMembers(p program, members int, lease time.Duration) (*cluster, error) {
 	c := &cluster{lease: lease}
 	operator, err := c.certify()
 	if err != nil {
@@ -46,12 +57,16 @@ func startCluster(p program, members int, lease time.Duration) (*cluster, error)
 			return c, err
 		}
 	}
+	return c, nil
+}
+
+func (c *cluster) assignRoles() error {
 	primary := c.members[0]
-	err = c.promote(primary, 1)
+	err := c.promote(primary, 1)
 	for _, m := range c.members[1:] {
 		err = errors.Join(err, c.follow(m, primary, 1))
 	}
-	return c, err
+	return err
 }
 
 func (c *cluster) stop() {
@@ -97,7 +112,7 @@ func (c *cluster) add(p program, operator *tls.Config) error {
 	if err != nil {
 		return err
 	}
-	m := &node{server: s, api: instance.NewClient(loopback(port), operator)}
+	m := &node{server: s, api: instance.NewClient(loopback(port), operator), linkPort: s.port}
 	c.members = append(c.members, m)
 	st, err := m.await("has loaded its data", func(st *instance.Status) bool { return st.Loading == nil })
 	if err != nil {
@@ -109,7 +124,7 @@ func (c *cluster) add(p program, operator *tls.Config) error {
 }
 
 func (c *cluster) promote(m *node, epoch uint64) error {
-	terms := &instance.SyncTerms{Replicas: 1}
+	terms := &instance.SyncTerms{Replicas: 1, Buffered: true}
 	for _, other := range c.members {
 		if other != m {
 			terms.Instances = append(terms.Instances, other.id)
@@ -125,7 +140,7 @@ func (c *cluster) promote(m *node, epoch uint64) error {
 func (c *cluster) follow(m, primary *node, epoch uint64) error {
 	if _, err := m.orders().Follow(context.Background(), instance.FollowRequest{
 		Epoch: epoch, LeaseMillis: c.lease.Milliseconds(),
-		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.port},
+		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.linkPort},
 	}); err != nil {
 		return err
 	}

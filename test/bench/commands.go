@@ -26,12 +26,28 @@ const (
 
 // measureCommands compares the CPU time of all items of the catalog.
 func measureCommands(cfg config, r *report) error {
-	items, err := parseCatalog(catalogText)
+	servers, err := startAll(cfg)
+	defer stopAll(servers)
 	if err != nil {
 		return err
 	}
-	servers, err := startAll(cfg)
-	defer stopAll(servers)
+	return compareCatalog(cfg, r, servers)
+}
+
+// measureSweep is measureCommands for trios.
+func measureSweep(cfg config, r *report) error {
+	primaries, stop, err := startTrios(cfg, 0)
+	defer stop()
+	if err != nil {
+		return err
+	}
+	r.notes = append(r.notes, "In the sweep, each server has two replicas, AOFs and encrypted links, and the figure is the CPU of all three. "+
+		"Only Lockstep's replies wait for a replica. Its AOF rewrites count, and the others' forks do not.")
+	return compareCatalog(cfg, r, primaries)
+}
+
+func compareCatalog(cfg config, r *report, servers []*server) error {
+	items, err := parseCatalog(catalogText)
 	if err != nil {
 		return err
 	}
@@ -41,7 +57,7 @@ func measureCommands(cfg config, r *report) error {
 		if it.data == 0 && !cfg.rows.MatchString(it.title()) {
 			continue
 		}
-		if it.replicated && replicas == nil {
+		if it.replicated && replicas == nil && servers[0].replicas == nil {
 			if replicas, err = startReplicas(cfg, servers); err != nil {
 				return err
 			}
@@ -157,6 +173,11 @@ func (it item) cost(s *server, times int) (float64, error) {
 // settledCPU is cpu when the server has fallen asleep: the kernel's account of a running thread is up
 // to 4 ms old.
 func (s *server) settledCPU() (cpuTime, error) {
+	for _, replica := range s.replicas {
+		if err := awaitLevelEvery(5*time.Millisecond, s, replica); err != nil {
+			return cpuTime{}, err
+		}
+	}
 	time.Sleep(500 * time.Microsecond)
 	return s.cpu()
 }

@@ -25,6 +25,7 @@ type server struct {
 	cmd           *exec.Cmd
 	running       *rig.Process // of cmd
 	dir           string
+	replicas      []*server // whose CPU time counts as this server's
 
 	traced  chan struct{} // closed when stderr has ended
 	mu      sync.Mutex    // guards collect
@@ -242,7 +243,12 @@ type cpuTime struct {
 func (s *server) cpu() (cpuTime, error) {
 	exact, exactErr := rig.CPUTime(s.process())
 	user, system, err := rig.CPUTicks(s.process())
-	return cpuTime{micros: micros(exact), ticks: float64(user + system), kernelTicks: float64(system)}, errors.Join(exactErr, err)
+	sum := cpuTime{micros: micros(exact), ticks: float64(user + system), kernelTicks: float64(system)}
+	for _, replica := range s.replicas {
+		its, replicaErr := replica.cpu()
+		sum, err = cpuTime{sum.micros + its.micros, sum.ticks + its.ticks, sum.kernelTicks + its.kernelTicks}, errors.Join(err, replicaErr)
+	}
+	return sum, errors.Join(exactErr, err)
 }
 
 func (s *server) residentBytes() (int64, error) { return rig.ResidentBytes(s.process()) }

@@ -22,15 +22,29 @@ type Setup struct {
 	AlwaysCompress       bool // of Lockstep alone
 	BesideNever          bool // the only other contestant is Lockstep with compression Never
 	MaxLoss              bool // Lockstep has durability.maxLoss, and the only other contestant is Lockstep in mode Async
+	NoRewrites           bool // no contestant rewrites its AOF
+	Peers                PeerOption
 }
+
+// A PeerOption is what the peers are given beyond their defaults, to do some of what Lockstep does by default.
+type PeerOption string
+
+// The options.
+const (
+	PeersEncrypt  PeerOption = "peers encrypt their links"
+	PeersCompress PeerOption = "Valkey compresses with LZ4" // Redis can do that only in a special build
+	PeersWait     PeerOption = "peers with WAIT 1"
+)
 
 // Default is the setup of the headline, and the only one that gets every measurement.
 var Default = Setup{}
 
 // Setups are those that are measured, in the order of the report.
-var Setups = []Setup{
-	Default, {Async: true}, {BesideNever: true}, {OneZone: true}, {AlwaysCompress: true}, {MaxLoss: true}, {Quorum: true, TLS: true},
-}
+var Setups = append(slices.Clone(InManual),
+	Setup{BesideNever: true}, Setup{OneZone: true}, Setup{AlwaysCompress: true}, Setup{MaxLoss: true}, Setup{Quorum: true, TLS: true})
+
+// InManual are the setups whose ratios the manual has.
+var InManual = []Setup{Default, {Peers: PeersEncrypt}, {Peers: PeersCompress}, {Peers: PeersWait}, {NoRewrites: true}, {Async: true}}
 
 func (s Setup) String() string {
 	name := "three zones"
@@ -54,6 +68,12 @@ func (s Setup) String() string {
 	}
 	if s.TLS {
 		name += ", TLS"
+	}
+	if s.NoRewrites {
+		name += ", no AOF rewrites"
+	}
+	if s.Peers != "" {
+		name += ", " + string(s.Peers)
 	}
 	return name
 }
@@ -113,7 +133,7 @@ func (r *Report) Measure(ctx context.Context, setup Setup, all []*Contestant) er
 		if err := all[1].checkLinks(ctx, !setup.BesideNever); err != nil {
 			return err
 		}
-	} else {
+	} else if len(all) > len(r.names) { // some setups lack the last peers
 		r.names = namesOf(all)
 	}
 	if setup == Default && r.Plan.Rows.MatchString("memory") { // first, while the processes have held nothing else

@@ -29,7 +29,7 @@ const everydayRate, steadyRate = 2000, 10_000
 
 // The keys are so many that a value comes again only after far more bytes than any codec remembers.
 var workloads = []workload{
-	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, rate: everydayRate},
+	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, rate: everydayRate, everySetup: true},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, rate: steadyRate, everySetup: true},
 	{command: "SET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 50_000, rate: steadyRate},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, everySetup: true},

@@ -54,12 +54,14 @@ func (r *Report) conditions() string {
 		provenance.Describe(), r.Plan.Rounds, r.Plan.Burst, (1+r.Plan.Repeats)*r.Plan.Rounds, load)
 }
 
-// Summary is the ratios of the default setup, and the failovers, in Markdown.
+// Summary is the ratios of the setups InManual, and the failovers, in Markdown.
 func (r *Report) Summary() string {
 	var p page
 	p.WriteString(r.conditions())
 	p.WriteString("\nRatios are Lockstep's figure to that of the better peer, with their 95 % confidence interval. Lower is better, except for throughput.\n")
-	r.summarizeLoads(&p, Default)
+	for _, s := range InManual {
+		r.summarizeLoads(&p, s)
+	}
 
 	p.table("**Resident memory** of an instance of the default cluster:", "data", "ratio", "without the backlog")
 	for _, row := range r.memory {
@@ -82,10 +84,8 @@ func (r *Report) Summary() string {
 // furtherRatios adds the ratios that the manual leaves out.
 func (r *Report) furtherRatios(p *page) {
 	p.WriteString("\n## Further ratios\n")
-	for _, s := range Setups {
-		if s != Default {
-			r.summarizeLoads(p, s)
-		}
+	for _, s := range Setups[len(InManual):] {
+		r.summarizeLoads(p, s)
 	}
 	p.table(fmt.Sprintf("**p99** of the default cluster, at %d requests a second:", fixedRate), "command", "ratio")
 	for _, row := range r.latencies {
@@ -94,6 +94,9 @@ func (r *Report) furtherRatios(p *page) {
 }
 
 func (r *Report) summarizeLoads(p *page, setup Setup) {
+	if len(r.loadsOf(setup)) == 0 {
+		return
+	}
 	title, columns := fmt.Sprintf("**In %v:**", setup), []string{"workload"}
 	if setup == Default {
 		title = fmt.Sprintf("**The default cluster in %v:**", setup)

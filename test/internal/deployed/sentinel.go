@@ -25,7 +25,7 @@ type Peer struct {
 
 	Config            string        // what the operator has written for Lockstep
 	DownAfter         time.Duration // the operator's detection timeout
-	CertFile, KeyFile string        // these three only with TLS
+	CertFile, KeyFile string        // these three only with TLS, or PeersEncrypt
 	CAFile            string
 }
 
@@ -33,6 +33,7 @@ const (
 	members           = 3
 	firstServerPort   = 7000
 	firstSentinelPort = 27000
+	linkPortOffset    = 100 // from a server's port to the one for encrypted links
 )
 
 // sentinelCluster is three servers and three Sentinels.
@@ -53,13 +54,20 @@ func (p Peer) Start(ctx context.Context, like *Contestant) (c *Contestant, stop 
 	if version == nil {
 		return nil, s.stop, errors.Join(fmt.Errorf("%s --version names no server: %q", p.Program, out), err)
 	}
-	c = &Contestant{Cluster: s, Name: version[1] + " " + version[2], Password: like.Password, TLS: like.TLS, waits: p.Setup.Quorum}
+	c = &Contestant{Cluster: s, Name: version[1] + " " + version[2], Password: like.Password, TLS: like.TLS,
+		waits: p.Setup.Quorum || p.Setup.Peers == PeersWait}
 	s.ask = func(address string, command ...string) (string, error) { return c.ask(ctx, address, command) }
 	for i := range members {
-		err = errors.Join(err, s.startServer(firstServerPort+i, s.address(firstServerPort)), s.startSentinel(firstSentinelPort+i))
+		err = errors.Join(err, s.startServer(firstServerPort+i, s.address(firstServerPort)))
+		if s.isWatched() {
+			err = errors.Join(err, s.startSentinel(firstSentinelPort+i))
+		}
 	}
 	return c, s.stop, err
 }
+
+// isWatched is false where replicas use another port than clients, since Sentinels would undo that.
+func (s *sentinelCluster) isWatched() bool { return s.Setup.Peers != PeersEncrypt }
 
 func (s *sentinelCluster) address(port int) string { return net.JoinHostPort(s.Host, fmt.Sprint(port)) }
 
@@ -68,7 +76,15 @@ var ownDirective = regexp.MustCompile(`(?m)^(lockstep-|tls-|port |dir ).*\n`)
 
 func (s *sentinelCluster) startServer(port int, primary string) error {
 	config := ownDirective.ReplaceAllString(s.Config, "") + fmt.Sprintf("masterauth %q\nreplica-announce-ip %s\n", s.password, s.Host)
-	if primary != s.address(port) {
+	isReplica := primary != s.address(port)
+	switch s.Setup.Peers {
+	case PeersEncrypt:
+		config, primary = config+s.tlsDirectives(port+linkPortOffset), s.address(firstServerPort+linkPortOffset)
+	case PeersCompress:
+		config += "repl-compression lz4\nrdbcompression lz4\n"
+	case PeersWait:
+	}
+	if isReplica {
 		config += "replicaof " + strings.Replace(primary, ":", " ", 1) + "\n"
 	}
 	return s.start(port, config)
@@ -92,9 +108,7 @@ func (s *sentinelCluster) start(port int, config string, args ...string) error {
 	dir := filepath.Join(s.Dir, fmt.Sprint(port))
 	config += fmt.Sprintf("bind %s\ndir %q\nlogfile log\nrequirepass %q\n", s.Host, dir, s.password)
 	if s.Setup.TLS {
-		// The cipher is the one that Go chooses; OpenSSL's first choice costs more.
-		config += fmt.Sprintf("port 0\ntls-port %d\ntls-cert-file %q\ntls-key-file %q\ntls-ca-cert-file %q\n", port, s.CertFile, s.KeyFile, s.CAFile) +
-			"tls-auth-clients no\ntls-replication yes\ntls-ciphersuites TLS_AES_128_GCM_SHA256\n"
+		config += "port 0\n" + s.tlsDirectives(port)
 	} else {
 		config += fmt.Sprintf("port %d\n", port)
 	}
@@ -110,6 +124,12 @@ func (s *sentinelCluster) start(port int, config string, args ...string) error {
 		s.processes[port] = process
 	}
 	return err
+}
+
+// tlsDirectives name the cipher that Go chooses; OpenSSL's first choice costs more.
+func (s *sentinelCluster) tlsDirectives(port int) string {
+	return fmt.Sprintf("tls-port %d\ntls-cert-file %q\ntls-key-file %q\ntls-ca-cert-file %q\n", port, s.CertFile, s.KeyFile, s.CAFile) +
+		"tls-auth-clients no\ntls-replication yes\ntls-ciphersuites TLS_AES_128_GCM_SHA256\n"
 }
 
 func (s *sentinelCluster) kill(port int) {
@@ -133,7 +153,12 @@ func (s *sentinelCluster) Instances() (all []Instance) {
 }
 
 // Primary asks the first Sentinel, as client libraries do.
-func (s *sentinelCluster) Primary() string { return s.primaryOf(firstSentinelPort) }
+func (s *sentinelCluster) Primary() string {
+	if !s.isWatched() {
+		return s.address(firstServerPort)
+	}
+	return s.primaryOf(firstSentinelPort)
+}
 
 func (s *sentinelCluster) primaryOf(sentinel int) string {
 	reply, _ := s.ask(s.address(sentinel), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "bench") // no answer, no primary
@@ -152,7 +177,7 @@ func (s *sentinelCluster) Rejoin(in Instance) error {
 
 // Ready wants all Sentinels to agree, to know each other, and to have nothing against any instance.
 func (s *sentinelCluster) Ready() error {
-	for port := firstSentinelPort; port < firstSentinelPort+members; port++ {
+	for port := firstSentinelPort; port < firstSentinelPort+members && s.isWatched(); port++ {
 		if s.primaryOf(port) != s.Primary() {
 			return errors.New("the Sentinels disagree about the primary")
 		}
