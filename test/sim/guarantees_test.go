@@ -333,7 +333,7 @@ var faultPlantings = map[string][][2]string{
 		{`case seen == 0`, `$ && !planted("peer-tells-outsider")`},
 	},
 	"server/replication/commit/handover.go": {
-		{`case c.Check(c.End(), Need{Replica: target}) == Safe`, `case planted("hasty-handover"), c.Check(c.End(), Need{Replica: target}) == Safe`},
+		{`case hasCaughtUp && (late ||`, `case planted("hasty-handover"), hasCaughtUp && (late ||`},
 	},
 	"server/replication/history.go": {
 		{`return FullPastSecondHistory`, `if !planted("parted-continues") { $ }`},

@@ -82,11 +82,14 @@ func (c *Core) onlineReplica(instanceID string) *link.Feed {
 func (c *Core) pollHandover() {
 	h, now := c.handover, c.host.Elapsed()
 	target, late := c.onlineReplica(h.target), now >= h.deadline
-	doneWithReplies := func() bool { return late || !c.repliesAreComing() }
+	hasCaughtUp := target != nil && c.Check(c.End(), Need{Replica: target}) == Safe
 	switch {
 	case target == nil:
 		c.failHandover(instance.CodeUnknownTarget, fmt.Sprintf("instance %s went away; writes continue here", h.target))
-	case c.Check(c.End(), Need{Replica: target}) == Safe && doneWithReplies():
+	case hasCaughtUp && late && c.AwaitingReplicas() > 0 && !c.Stuck():
+		// The end of the role would drop these replies, one of which may carry a popped element.
+		c.failHandover(instance.CodeHandoverTimeout, "replies still wait for further replicas; writes continue here")
+	case hasCaughtUp && (late || !c.repliesAreComing()):
 		// A process that was frozen gets here long after the deadline. Its clients have given up, so their writes must
 		// not be proxied to the successor. Dating the handover back to the deadline lets HandoverPatience run out.
 		c.yield("this instance has handed over", min(now, h.deadline), h.patience)

@@ -158,8 +158,9 @@ var actions = map[string]func(*rig){
 	"buffered": func(r *rig) {
 		r.setTerms(instance.SyncTerms{Replicas: 1, Instances: []string{replicaID}, Buffered: true})
 	},
-	"remember": func(r *rig) { r.remembered = r.Core.Node().Offset() },
-	"ack-that": func(r *rig) { r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d", r.remembered))) },
+	"quorum-of-2": func(r *rig) { r.setSync(2) },
+	"remember":    func(r *rig) { r.remembered = r.Core.Node().Offset() },
+	"ack-that":    func(r *rig) { r.replica.Acknowledge(bytes.Fields(fmt.Appendf(nil, "%d", r.remembered))) },
 
 	"elect-again": func(r *rig) { r.promote(3) },
 	"succeed": func(r *rig) {

@@ -141,6 +141,10 @@ func TestStories(t *testing.T) {
 		"or the operator has stopped asking":        "cluster bulk reply=none 500ms move 5s ack-some bulk surging=false",
 		"a target that is close takes over at once": "cluster bulk reply=none 499ms move reply=none ack 1ms yielded=true refusal=none",
 
+		"a handover drops no reply that further replicas may release": "cluster quorum-of-2 write handover reply=advance ack 500ms " +
+			"yielded=false reply=none",
+		"unless those are silent": "cluster quorum-of-2 write reply=advance 4s tick grant refuses=true handover reply=none ack 500ms yielded=true",
+
 		"clients wait for the successor for 2 s": "cluster handover reply=none ack 1ms 1990ms patient=true 10ms patient=false",
 		"or as long as the operator has asked": "cluster move reply=none ack 1ms " + strings.Repeat("1s ", 9) +
 			"patient=true 1s patient=false",
@@ -155,7 +159,7 @@ func TestStories(t *testing.T) {
 		"a handover waits for the target":                "cluster write handover reply=release 1ms yielded=false ack 1ms yielded=true",
 		"and gives up in time":                           "cluster write handover reply=release 500ms yielded=false write reply=release",
 		"replies that it has outwaited leave afterwards": "cluster always write handover reply=advance 40ms reply=none ack 1ms yielded=false 500ms yielded=true disk reply=release",
-		"but not on weaker terms":                        "cluster everysec quorum write handover reply=advance 40ms reply=none ack 500ms yielded=true follow 40ms reply=drop",
+		"but not on weaker terms":                        "cluster everysec quorum write handover reply=advance 40ms reply=none ack reply=hold 500ms yielded=true follow 40ms reply=drop",
 		"nor if the lease ran out before it yielded":     "cluster always write handover reply=advance 40ms reply=none ack 2s yielded=true disk reply=drop",
 		"a freeze before it yields does the same":        "cluster always write handover reply=advance 40ms reply=none ack freeze 1ms yielded=true disk reply=drop",
 		"a cutover waits for the disk":                   "cluster always other reply=none 40ms reply=none ack short=true disk short=false",
