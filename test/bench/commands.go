@@ -41,7 +41,7 @@ func measureSweep(cfg config, r *report) error {
 	if err != nil {
 		return err
 	}
-	r.notes = append(r.notes, "In the sweep, each server has two replicas, AOFs and encrypted links, and the figure is the CPU of all three. "+
+	r.notes = append(r.notes, "In the sweep, each server has two replicas, AOFs and encrypted links. The figure is the CPU of all three. "+
 		"Only Lockstep's replies wait for a replica. Its AOF rewrites count, and the others' forks do not.")
 	return compareCatalog(cfg, r, primaries)
 }

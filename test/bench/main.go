@@ -32,8 +32,8 @@ var parts = []struct {
 	measure func(config, *report) error
 }{{"cpu", measureCPU}, {"peak", measurePeak}, {"memory", measureMemory}, {"caches", measureCaches}, {"latency", measureLatency}, {"stalls", measureStalls}, {"saturated", measureSaturated},
 	{"handover", measureHandover}, {"quorum", measureQuorum}, {"frozen", measureFrozen},
-	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind}, {"links", measureLinks}, {"commands", measureCommands},
-	{"zones", measureZones}, {"sweep", measureSweep}}
+	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind},
+	{"links", measureLinks}, {"commands", measureCommands}, {"zones", measureZones}, {"sweep", measureSweep}}
 
 func main() {
 	log.SetFlags(0)

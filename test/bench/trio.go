@@ -38,7 +38,8 @@ func startTrios(cfg config, roundTrip time.Duration) (primaries []*server, stop 
 			startTrio = startOurTrio
 		}
 		primary, stopTrio, err := startTrio(p.fsync("everysec"), reach)
-		if stops = append(stops, stopTrio); err != nil {
+		stops = append(stops, stopTrio)
+		if err != nil {
 			return nil, stop, fmt.Errorf("start three of %s: %w", p.name, err)
 		}
 		primaries = append(primaries, primary)

@@ -37,7 +37,8 @@ func measureZones(cfg config, r *report) error {
 		}},
 	} {
 		send := func(s *server) (writeCost, error) { return load.send(s, s == primaries[0]) }
-		if err := compareWrites(cfg, r, fmt.Sprintf("%v between zones, %s", betweenZones, load.name), primaries, load.target, send); err != nil {
+		name := fmt.Sprintf("%v between zones, %s", betweenZones, load.name)
+		if err := compareWrites(cfg, r, name, primaries, load.target, send); err != nil {
 			return err
 		}
 	}

@@ -207,7 +207,8 @@ func primaryKeepsCrashing(seed uint64) *world {
 	w.powerOff(holder)
 	primary.lasting.crashes = true
 	primary.killContainer()
-	if w.run(w.now + 3*time.Minute); primary.pods != pod {
+	w.run(w.now + 3*time.Minute)
+	if primary.pods != pod {
 		w.fail("G18: the pod of %s was replaced, and only its shared memory had the last writes", primary.name)
 	}
 	w.endLastingFaults()
@@ -223,7 +224,8 @@ func withOneHolder(seed uint64) (w *world, primary, holder *server) {
 	w.cutPair(primary.name, replicas[1].name, forGood)
 	w.run(w.now + 3*time.Second)
 	for until := w.now + 10*time.Second; primary.keeps(w.clients.answered[len(w.clients.answered)-1], servertest.PodLoss); {
-		if w.run(w.now + time.Millisecond); w.now > until || w.broken != "" {
+		w.run(w.now + time.Millisecond)
+		if w.now > until || w.broken != "" {
 			w.fail("every reply of %s waits for the AOF's file", primary.name)
 			break
 		}

@@ -57,7 +57,8 @@ func TestExactlyWhatWasReleasedIsSent(t *testing.T) {
 			released, marks = len(all), nil
 		case 1, 2:
 			passed := dice.IntN(len(marks) + 1)
-			if o.Advance(passed); passed > 0 {
+			o.Advance(passed)
+			if passed > 0 {
 				released = marks[passed-1]
 			}
 			marks = append(marks[passed:], len(all))

@@ -65,7 +65,9 @@ func syncTerms(epoch uint64, t *instance.SyncTerms) link.SyncTerms {
 	if t == nil || t.Replicas == 0 {
 		return link.SyncTerms{Epoch: epoch, Alone: t != nil && t.Alone}
 	}
-	return link.SyncTerms{Replicas: t.Replicas, Instances: t.Instances, Epoch: epoch, MaxLoss: millis(t.MaxLossMillis), Buffered: t.Buffered}
+	return link.SyncTerms{
+		Replicas: t.Replicas, Instances: t.Instances, Epoch: epoch, MaxLoss: millis(t.MaxLossMillis), Buffered: t.Buffered,
+	}
 }
 
 // setSync applies the operator's quorum settings. Tracking starts afresh if the quorum is turned on or off, if the loss bound

@@ -17,16 +17,17 @@ func TestStories(t *testing.T) {
 	// After this beginning the replica keeps the lease, and no longer the grant that came with the promotion.
 	const followed = "cluster 300ms write reply=release ack-lease "
 	for name, story := range map[string]string{
-		"without an AOF a write is acknowledged at once":   "standalone write reply=release",
-		"with everysec shared memory is enough":            "standalone everysec write reply=release kill=1 power=0",
-		"during a shutdown it is not":                      "standalone everysec stopping write reply=advance disk reply=release pod=1",
-		"with always a write waits for its sync":           "standalone always write reply=advance step reply=none step reply=release power=1",
-		"however long that takes":                          "standalone always write reply=advance 1s reply=none",
-		"everysec does not wait for a slow disk":           "standalone everysec stopping write reply=advance 40ms reply=release",
-		"but for one that fails":                           "standalone everysec stopping disk fails write reply=advance disk 40ms reply=none refuses=true works disk reply=release refuses=false",
-		"who was answered can read while it fails":         "standalone everysec stopping write reply=advance 40ms reply=release fails disk poll ping reply=release",
-		"a disk that hangs counts as failed":               "standalone always write reply=advance 4s poll refuses=false 1s poll refuses=true",
-		"a client that never pauses gets its replies":      "standalone always write reply=advance write reply=advance passed=0 step step reply=advance power=1 disk reply=release",
+		"without an AOF a write is acknowledged at once": "standalone write reply=release",
+		"with everysec shared memory is enough":          "standalone everysec write reply=release kill=1 power=0",
+		"during a shutdown it is not":                    "standalone everysec stopping write reply=advance disk reply=release pod=1",
+		"with always a write waits for its sync":         "standalone always write reply=advance step reply=none step reply=release power=1",
+		"however long that takes":                        "standalone always write reply=advance 1s reply=none",
+		"everysec does not wait for a slow disk":         "standalone everysec stopping write reply=advance 40ms reply=release",
+		"but for one that fails":                         "standalone everysec stopping disk fails write reply=advance disk 40ms reply=none refuses=true works disk reply=release refuses=false",
+		"who was answered can read while it fails":       "standalone everysec stopping write reply=advance 40ms reply=release fails disk poll ping reply=release",
+		"a disk that hangs counts as failed":             "standalone always write reply=advance 4s poll refuses=false 1s poll refuses=true",
+		"a client that never pauses gets its replies": "standalone always write reply=advance " +
+			"write reply=advance passed=0 step step reply=advance power=1 disk reply=release",
 		"nobody waits for an AOF that is off":              "standalone always write reply=advance off reply=release",
 		"a slow script's own client gets nothing":          "standalone write busy=none reply=release",
 		"no base is cut within a script":                   "standalone always group rewrite rewriting=false",
@@ -143,7 +144,8 @@ func TestStories(t *testing.T) {
 
 		"a handover drops no reply that further replicas may release": "cluster quorum-of-2 write handover reply=advance ack 500ms " +
 			"yielded=false reply=none",
-		"unless those are silent": "cluster quorum-of-2 write reply=advance 4s tick grant refuses=true handover reply=none ack 500ms yielded=true",
+		"unless those are silent": "cluster quorum-of-2 write reply=advance " +
+			"4s tick grant refuses=true handover reply=none ack 500ms yielded=true",
 
 		"clients wait for the successor for 2 s": "cluster handover reply=none ack 1ms 1990ms patient=true 10ms patient=false",
 		"or as long as the operator has asked": "cluster move reply=none ack 1ms " + strings.Repeat("1s ", 9) +
@@ -159,11 +161,12 @@ func TestStories(t *testing.T) {
 		"a handover waits for the target":                "cluster write handover reply=release 1ms yielded=false ack 1ms yielded=true",
 		"and gives up in time":                           "cluster write handover reply=release 500ms yielded=false write reply=release",
 		"replies that it has outwaited leave afterwards": "cluster always write handover reply=advance 40ms reply=none ack 1ms yielded=false 500ms yielded=true disk reply=release",
-		"but not on weaker terms":                        "cluster everysec quorum write handover reply=advance 40ms reply=none ack reply=hold 500ms yielded=true follow 40ms reply=drop",
-		"nor if the lease ran out before it yielded":     "cluster always write handover reply=advance 40ms reply=none ack 2s yielded=true disk reply=drop",
-		"a freeze before it yields does the same":        "cluster always write handover reply=advance 40ms reply=none ack freeze 1ms yielded=true disk reply=drop",
-		"a cutover waits for the disk":                   "cluster always other reply=none 40ms reply=none ack short=true disk short=false",
-		"and for the replicas":                           "cluster other reply=none short=true ack short=false",
+		"but not on weaker terms": "cluster everysec quorum write handover " +
+			"reply=advance 40ms reply=none ack reply=hold 500ms yielded=true follow 40ms reply=drop",
+		"nor if the lease ran out before it yielded": "cluster always write handover reply=advance 40ms reply=none ack 2s yielded=true disk reply=drop",
+		"a freeze before it yields does the same":    "cluster always write handover reply=advance 40ms reply=none ack freeze 1ms yielded=true disk reply=drop",
+		"a cutover waits for the disk":               "cluster always other reply=none 40ms reply=none ack short=true disk short=false",
+		"and for the replicas":                       "cluster other reply=none short=true ack short=false",
 
 		"a claim is raised when it holds for earlier writes": "cluster everysec disk claim claim=written write reply=release fsync-always claim claim=written disk claim claim=synced",
 		"and kept until a lower one is stored":               "cluster always disk claim claim=synced fails fsync-everysec claim works write reply=advance step reply=none",

@@ -74,7 +74,8 @@ func TestAReplicaBatchesOnlyIfItIsNamed(t *testing.T) {
 		word    string
 		awaited bool
 	}{{replication.Always, true}, {"batch:" + id(5), true}, {"batch:" + id(4), false}, {"*", false}, {replication.Always, true}} {
-		if s.Uplink().AnswerGetAck([]byte(step.word)); s.Uplink().IsAwaited() != step.awaited {
+		s.Uplink().AnswerGetAck([]byte(step.word))
+		if s.Uplink().IsAwaited() != step.awaited {
 			t.Errorf("after %s it is awaited: %t", step.word, s.Uplink().IsAwaited())
 		}
 	}
