@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -77,9 +78,12 @@ func TestUpgradeOfOneCluster(t *testing.T) {
 	writer := chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: c.name})
 	c.waitWrites(writer, steady)
 	resyncs, start := c.events("FullResync"), time.Now()
+	c.applyWithoutMode()
 
 	c.changeReleaseWithRestarts(image, func() { upgradeOperator(t, image) })
 	c.mustHaveResyncedPartially(resyncs)
+	c.applyWithoutMode()
+	c.applyWithoutMode("--server-side")
 	if mode := c.get().Spec.Durability.Mode; mode != v1alpha1.DurabilityAsync {
 		t.Errorf("the upgrade has changed the mode to %q", mode)
 	}
@@ -150,6 +154,20 @@ func (c *cluster) restartServer(pod *corev1.Pod) {
 		isInService := link == "up" || c.get().Status.Primary == pod.Name // the update may have gone on meanwhile
 		return restarted && isInService, fmt.Sprintf("restarted: %v, link: %q", restarted, link)
 	})
+}
+
+// applyWithoutMode applies a manifest that leaves the durability to the default.
+func (c *cluster) applyWithoutMode(flags ...string) {
+	c.t.Helper()
+	file := filepath.Join(c.t.TempDir(), "cluster.yaml")
+	manifest := fmt.Sprintf("{apiVersion: %s, kind: LockstepCluster, metadata: {name: %s, namespace: %s}, spec: {instances: 3}}",
+		v1alpha1.GroupVersion, c.name, c.namespace)
+	if err := os.WriteFile(file, []byte("---\n"+manifest), 0o600); err != nil {
+		c.t.Fatal(err)
+	}
+	if err := kubectl(append([]string{"apply", "-f", file}, flags...)...); err != nil {
+		c.t.Fatal(err)
+	}
 }
 
 func (c *cluster) mergeIntoSpec(fields string) {

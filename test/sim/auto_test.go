@@ -260,6 +260,34 @@ func TestAutoBeginsInAQuorumWithoutReplicas(t *testing.T) {
 	})
 }
 
+func TestWritersFareNoWorseThanInQuorum(t *testing.T) {
+	crawls := state{name: "crawls", begin: func(w *world, s *server) { w.crawlDisk(s, forGood) }}
+	named := func(name string) state {
+		return statesOfAReplica[slices.IndexFunc(statesOfAReplica, func(s state) bool { return s.name == name })]
+	}
+	for _, states := range [][]state{
+		{crawls, well, well}, {well, crawls, crawls}, {crawls, crawls, crawls}, {well, well, named("resync")}, {well, well, named("lags")},
+	} {
+		acknowledged := map[string]int{}
+		for _, mode := range []string{auto, "quorum"} {
+			s := situation{durability: mode, primary: states[0], replicas: states[1:]}
+			w := newLastingWorld(s, 1)
+			w.strike(s, together)
+			before := len(w.clients.answered)
+			w.run(w.now + 15*time.Second)
+			acknowledged[mode] = len(w.clients.answered) - before
+			if w.broken != "" {
+				t.Errorf("%s: %s", s, w.broken)
+			}
+			w.end()
+		}
+		t.Log(states[0].name, states[1].name, states[2].name, acknowledged)
+		if acknowledged[auto] < acknowledged["quorum"]-1 { // one write may be under way
+			t.Errorf("beside %s, %s and %s, the acknowledged writes are %v", states[0].name, states[1].name, states[2].name, acknowledged)
+		}
+	}
+}
+
 // In this seed, an order to go on alone arrived after a deposed operator had raised the promise, on the strength of its own old order.
 func TestALateOrderLeavesNoPrimaryAloneUnnoticed(t *testing.T) {
 	playSeeds(t, 1, func(uint64) *world { return scenario(mutation{quorum: true, auto: true, losesPower: true})(54) })
