@@ -80,7 +80,8 @@ func (fs facts) wantedPromise() promise {
 // keepsPromise reports whether elections count the holders of writes: a promise is in force, and the spec still asks
 // for a promise.
 func (fs facts) keepsPromise() bool {
-	return fs.keepsAuto() || (storedPromise(fs.status).replicas != 0 && fs.wantedSync() != 0)
+	asksForOne := fs.wantedSync() != 0 || fs.adapts() // mode Auto does, also while the cluster shrinks to one instance
+	return fs.keepsAuto() || (storedPromise(fs.status).replicas != 0 && asksForOne)
 }
 
 // keepsQuorum reports whether elections keep a promise that covers every acknowledged write, as in modes Auto and Quorum.

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"flag"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -97,10 +98,21 @@ func (w *world) isExcusedInAuto(lost []int, epoch uint64) bool {
 	return true
 }
 
+// giveUpAtCommit applies a person's consent to the writes that the chosen instance lacks. They stay given up if that instance ends
+// before its promotion. Mode Auto then need not ask again, and the consent covers no other write.
+func (w *world) giveUpAtCommit(chosen *server) {
+	if c := &w.clients; w.mutation.auto {
+		c.answered = missing(c.answered, missing(c.answered, chosen.held()))
+	}
+}
+
 // targetStored lets a change between "with replicas" and "alone" often meet with a second fault, at any step of that change.
 func (w *world) targetStored(was, next *v1alpha1.LockstepCluster) {
 	if next.Status.SyncTarget == nil && was.Status.SyncTarget != nil && next.Status.SyncReplicas == 0 {
 		w.clients.answered = nil // the mode has ended
+	}
+	if was.Status.SyncReplicas == 0 && next.Status.SyncReplicas > 0 { // what a replica has got since is no longer a lone primary's
+		maps.DeleteFunc(w.clients.alone, func(write int, _ bool) bool { return w.holders(write, w.times.author[write]) > 0 })
 	}
 	changes := next.Status.SyncTarget != nil && was.Status.SyncTarget != nil &&
 		(next.Status.SyncTarget.Replicas != was.Status.SyncTarget.Replicas || next.Status.SyncReplicas != was.Status.SyncReplicas)
@@ -286,6 +298,11 @@ func TestWritersFareNoWorseThanInQuorum(t *testing.T) {
 			t.Errorf("beside %s, %s and %s, the acknowledged writes are %v", states[0].name, states[1].name, states[2].name, acknowledged)
 		}
 	}
+}
+
+// In this seed, a cluster in mode Quorum was changed to Auto and to one instance during an outage, and elected as in mode Async.
+func TestAQuorumsPromiseLastsUntilAutoBegins(t *testing.T) {
+	playSeeds(t, 1, func(uint64) *world { return scenario(mutation{quorum: true, auto: true, losesPower: true})(408) })
 }
 
 // In this seed, an order to go on alone arrived after a deposed operator had raised the promise, on the strength of its own old order.

@@ -73,6 +73,7 @@ func (w *world) committed(step decide.Step) {
 	}
 	if f := w.api.cluster.Status.Failover; f != nil && w.clients.accepted != 0 && w.clients.accepted == f.FromEpoch {
 		w.clients.givenUp[step.Epoch] = true
+		w.giveUpAtCommit(s)
 	}
 	if w.mutation.bounded {
 		w.checkBound(s, step)
