@@ -67,9 +67,6 @@ func (r *replicaConn) WriteParts(parts [][]byte) (int, syscall.Errno) {
 	return n, errno
 }
 
-// Gathers reports whether WriteParts takes more than the first piece.
-func (r *replicaConn) Gathers() bool { return !r.c.Encrypted() }
-
 // count adds what a write has returned to the statistics.
 func (r *replicaConn) count(n int) {
 	if n > 0 {

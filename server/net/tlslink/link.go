@@ -126,11 +126,23 @@ func (l *Link) Read(s Socket, first, p, scratch []byte) (int, error) {
 
 // Write takes as much of p as the socket does, and a bounded amount more, which is
 // Pending. It returns EAGAIN when it took nothing.
-func (l *Link) Write(s Socket, p []byte) (n int, errno syscall.Errno) {
-	if errno = l.Flush(s); errno == 0 {
-		n, errno = l.Gather(s, p)
+func (l *Link) Write(s Socket, p []byte) (n int, errno syscall.Errno) { return l.WriteParts(s, p) }
+
+// WriteParts is Write of several pieces, each encrypted from where it lies. Small ones share a system call.
+func (l *Link) WriteParts(s Socket, parts ...[]byte) (n int, errno syscall.Errno) {
+	if errno = l.Flush(s); errno != 0 {
+		return 0, errno
 	}
-	if errno == 0 && n == len(p) {
+	complete := true
+	for _, p := range parts {
+		var taken int
+		taken, errno = l.Gather(s, p)
+		n += taken
+		if complete = taken == len(p); !complete {
+			break
+		}
+	}
+	if complete {
 		errno = l.Flush(s)
 	}
 	if errno == syscall.EAGAIN && n > 0 {

@@ -290,3 +290,37 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestPartsArriveInOrderWhereverTheSocketFills(t *testing.T) {
+	client, server := pair(t, authority(t))
+	data := make([]byte, 4<<20) // more than the socket has room for
+	_, _ = rand.NewChaCha8([32]byte{}).Read(data)
+	random := rand.New(rand.NewPCG(1, 2))
+	var got []byte
+	buf, scratch := make([]byte, tlslink.MinRead), make([]byte, tlslink.MinRead)
+	for sent := 0; len(got) < len(data); {
+		var parts [][]byte
+		for rest := data[sent:]; len(rest) > 0 && len(parts) < 6; {
+			size := min(len(rest), []int{1, 500, 3 * tlslink.MaxWrite}[random.IntN(3)])
+			parts, rest = append(parts, rest[:size]), rest[size:]
+		}
+		n, errno := client.WriteParts(client.socket, parts...)
+		if errno != 0 && errno != syscall.EAGAIN {
+			t.Fatalf("write after %d bytes: %v", sent, errno)
+		}
+		sent += n
+		n, err := server.Link.Read(server.socket, nil, buf, scratch)
+		if err != nil {
+			t.Fatalf("read after %d of %d sent bytes: %v", len(got), sent, err)
+		}
+		got = append(got, buf[:n]...)
+	}
+	if !bytes.Equal(got, data) {
+		t.Error("something else arrived")
+	}
+
+	s := &sink{}
+	if n, _ := server.WriteParts(s, data[:10], data[10:20], data[20:30]); n != 30 || s.writes != 1 {
+		t.Errorf("three small parts: %d bytes are taken, in %d writes", n, s.writes)
+	}
+}

@@ -75,10 +75,14 @@ func (k *Socket) Write(p []byte) (int, syscall.Errno) {
 
 // WriteParts is Write of one or more pieces, of which none is empty. It may take less than there is room for.
 func (p *Pool) WriteParts(k *Socket, parts [][]byte) (int, syscall.Errno) {
-	if len(parts) == 1 || k.tls != nil {
+	parts = parts[:min(len(parts), partsPerWrite)]
+	switch {
+	case k.tls != nil:
+		return k.tls.link.WriteParts(k.tls, parts...)
+	case len(parts) == 1:
 		return k.Write(parts[0])
 	}
-	for _, part := range parts[:min(len(parts), partsPerWrite)] {
+	for _, part := range parts {
 		p.gather(part)
 	}
 	return p.writeGathered(k)

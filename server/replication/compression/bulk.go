@@ -13,9 +13,8 @@ const (
 	headerSize = 4 // of a stored frame, at most
 )
 
-// gatherer is a Socket that may be able to send several pieces in one system call.
+// gatherer is a Socket that can send several pieces in one system call.
 type gatherer interface {
-	Gathers() bool
 	WriteParts(parts [][]byte) (int, syscall.Errno)
 }
 
@@ -35,7 +34,7 @@ type bulkFrame struct {
 // suitsBulk returns the socket if the content at an offset is to be sent as bulk.
 func (w *Writer) suitsBulk(at int64, content [][]byte) (_ gatherer, suits bool) {
 	socket, ok := w.to.(gatherer)
-	if !ok || !socket.Gathers() || w.allowedEffort() != Off {
+	if !ok || w.allowedEffort() != Off {
 		return nil, false
 	}
 	if shared := w.stream.decodable(w, at); shared != nil && shared.compressed { // another link has paid for it

@@ -16,8 +16,7 @@ type fickleSocket struct {
 	gathered int
 }
 
-func (*fickleSocket) Pending() int  { return 0 }
-func (*fickleSocket) Gathers() bool { return true }
+func (*fickleSocket) Pending() int { return 0 }
 
 func (s *fickleSocket) Write(p []byte) (int, syscall.Errno) {
 	n := min(len(p), []int{0, 1, 3, MaxContent + 5, MaxContent + 8, s.random.IntN(4 * MaxContent), 1 << 30}[s.random.IntN(7)])
@@ -68,8 +67,6 @@ func TestBulkBetweenOtherFramesArrivesWhole(t *testing.T) {
 
 // gatheringPipe takes all of each write.
 type gatheringPipe struct{ pipe }
-
-func (*gatheringPipe) Gathers() bool { return true }
 
 func (p *gatheringPipe) WriteParts(parts [][]byte) (int, syscall.Errno) {
 	return p.Write(slices.Concat(parts...))
