@@ -15,9 +15,14 @@ var errTLSUpdate = errors.New("Unable to update TLS configuration. Check server 
 // tlsState is what the server keeps about TLS.
 type tlsState struct {
 	wire.TLS
-	port      int
-	plaintext []byte // for one read
+	port       int
+	plaintext  []byte        // for one read
+	proxyTurns chan struct{} // has room for proxyHandshakes
 }
+
+// proxyHandshakes is how many connections to its successor a former primary sets up at once. Each proxied client needs
+// one, and they wait there in the same queue as the replicas, whose links writes and the lease need first.
+const proxyHandshakes = 8
 
 // RoomForNewcomer implements wire.Port. The port accepts clients up to maxclients,
 // because in the kernel's queue a replica would have to wait behind all others. A handshake has two

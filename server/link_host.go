@@ -52,7 +52,7 @@ func (h linkHost) After(d time.Duration, f func()) link.Timer { return h.s.react
 
 // Dial implements link.Host.
 func (h linkHost) Dial(to link.Target, then func(link.Socket, error)) (cancel func()) {
-	return h.s.dialPeer(to, func(p *peerSocket, err error) {
+	return h.s.dialPeer(to, nil, func(p *peerSocket, err error) {
 		if err != nil {
 			then(nil, err)
 			return

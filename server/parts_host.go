@@ -121,7 +121,7 @@ func (h partsHost) Executing() int64 {
 func (h partsHost) MaxTrackedKeys() int64 { return h.s.config.TrackingTableMaxKeys }
 
 func (h partsHost) DialSuccessor(to link.Target, then func(proxy.Socket, error)) (cancel func()) {
-	return h.s.dialPeer(to, func(p *peerSocket, err error) { then(p, err) })
+	return h.s.dialPeer(to, h.s.tls.proxyTurns, func(p *peerSocket, err error) { then(p, err) })
 }
 
 func (h partsHost) Offset() int64 { return h.s.repl.Offset() }

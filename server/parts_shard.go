@@ -47,7 +47,7 @@ func (h partsHost) DialShard(to instance.Endpoint, then func(link.Socket, error)
 		secure.ServerName = cmp.Or(to.Name, secure.ServerName)
 		target.Login = &link.Login{TLS: secure}
 	}
-	return h.s.dialPeer(target, func(p *peerSocket, err error) { then(p, err) })
+	return h.s.dialPeer(target, nil, func(p *peerSocket, err error) { then(p, err) })
 }
 
 func (h partsHost) PeerIP(socket link.Socket) string {

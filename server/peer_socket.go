@@ -13,8 +13,8 @@ import (
 )
 
 // dialPeer connects to another server, and calls then once, unless cancel is called before. It gives up
-// after repl-timeout.
-func (s *Server) dialPeer(to link.Target, then func(*peerSocket, error)) (cancel func()) {
+// after repl-timeout. An encrypted connection waits for room in turns, unless that is nil.
+func (s *Server) dialPeer(to link.Target, turns chan struct{}, then func(*peerSocket, error)) (cancel func()) {
 	ctx, stop := context.WithTimeout(s.repl.ctx, time.Duration(s.config.ReplTimeout)*time.Second)
 	source, cancelled := s.config.BindSourceAddr, false
 	var secure *tls.Config
@@ -28,6 +28,13 @@ func (s *Server) dialPeer(to link.Target, then func(*peerSocket, error)) (cancel
 	}
 	s.repl.work.Go(func() {
 		defer stop()
+		if secure != nil && turns != nil {
+			select {
+			case turns <- struct{}{}:
+				defer func() { <-turns }()
+			case <-ctx.Done(): // Dial reports it
+			}
+		}
 		fd, err := reactor.Dial(ctx, to.String(), source)
 		var encrypted *tlslink.Link
 		if err == nil && secure != nil {

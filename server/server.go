@@ -187,6 +187,7 @@ func New(o Options) (*Server, error) {
 	}
 	s.buffers = wire.NewPool(linkHost{s}, s.keyspace)
 	s.tls.Port, s.tls.Clock, s.tls.Logger, s.tls.plaintext = linkHost{s}, &s.clock, s.log, make([]byte, tlslink.MinRead)
+	s.tls.proxyTurns = make(chan struct{}, proxyHandshakes)
 	s.process.Log, s.process.Embedded = s.log, o.Embedded
 	s.applyLimits()
 	s.initEnv()
