@@ -22,8 +22,13 @@ func TestAPodInBackOffStaysUntilItsSuccessorHasAConfiguration(t *testing.T) {
 		obs.Members[0].Pod.UID, obs.Members[0].Pod.BackedOff = string(pod.UID), true
 		obs.Members[0].View = decide.View{TryingSince: testNow}
 		kube := fake.NewClientBuilder().WithScheme(testScheme()).WithObjects(c, pod).Build()
-		p := passOf(NewReconciler(Options{Client: kube, Live: kube, Events: events.NewFakeRecorder(1), Now: func() time.Time { return testNow }}), c, obs)
+		options := Options{Client: kube, Live: kube, Connect: newFakeWorld(), Events: events.NewFakeRecorder(1)}
+		options.Now = func() time.Time { return testNow }
+		p := passOf(NewReconciler(options), c, obs)
 		p.Decision.DeletePod = &decide.PodDeletion{Name: pod.Name, UID: string(pod.UID), Reason: decide.DeleteBackedOff}
+		if err := p.certificates().Ensure(t.Context()); err != nil {
+			t.Fatal(err)
+		}
 		if stored {
 			p.Applied.Note("ConfigMap", desired.ConfigMap(c), "1")
 		}

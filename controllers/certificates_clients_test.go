@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/objects/desired"
@@ -80,6 +80,37 @@ func TestTLSNeedsNoMoreThanTheField(t *testing.T) {
 	}
 }
 
+// A standby may have a copy of its source's NAME-trust under that name.
+func TestTheAppSecretHasWhatTLSNeedsWithoutAnyField(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.certificateOf("demo-trust")
+	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
+	s.ready()
+	app := s.secret("demo-app").Data
+	uri := string(app["uri"])
+	if !strings.HasPrefix(uri, "redis://") || string(app["tls-uri"]) != strings.Replace(uri, "redis", "rediss", 1) {
+		t.Errorf("the URIs are %s and %s", uri, app["tls-uri"])
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(app["ca.crt"])
+	if _, err := s.shown("demo-1").Verify(x509.VerifyOptions{Roots: roots, DNSName: string(app["host"])}); err != nil {
+		t.Errorf("a client with NAME-app does not trust the certificate: %v", err)
+	}
+
+	if err := s.client.Delete(t.Context(), s.secret("demo-trust")); err != nil {
+		t.Fatal(err)
+	}
+	want := s.certificateOf("own")
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) {
+		spec.TLS = &v1alpha1.TLSSpec{CertificateSecret: &corev1.LocalObjectReference{Name: "own"}, Plaintext: v1alpha1.PlaintextAccepted}
+	})
+	s.eventually("NAME-app has what the user's certificate needs", func() (bool, string) {
+		block, _ := pem.Decode(s.secret("demo-app").Data["ca.crt"])
+		return block != nil && slices.Equal(block.Bytes, want.Raw), "another CA"
+	})
+}
+
 // certificateOf writes a pair into a secret, as cert-manager does, and returns it.
 func (s *scene) certificateOf(secret string) *x509.Certificate {
 	s.t.Helper()
@@ -127,7 +158,7 @@ func TestACertificateFromASecretIsShownOnceItCanBeUsed(t *testing.T) {
 	})
 }
 
-func TestTLSIsTurnedOnAndOffByARollingUpdate(t *testing.T) {
+func TestPlainTextIsRefusedAndAcceptedAgainByARollingUpdate(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{})
@@ -135,19 +166,15 @@ func TestTLSIsTurnedOnAndOffByARollingUpdate(t *testing.T) {
 	if err := s.world.write("demo-1", 100); err != nil {
 		t.Fatal(err)
 	}
-	for _, spec := range []*v1alpha1.TLSSpec{{ClientCertificates: v1alpha1.ClientCertificatesNone, Plaintext: v1alpha1.PlaintextAccepted}, nil} {
-		c := s.get("demo")
-		next := c.DeepCopy()
-		next.Spec.TLS = spec
-		if err := s.client.Patch(t.Context(), next, client.MergeFrom(c)); err != nil {
-			t.Fatal(err)
-		}
+	for _, spec := range []*v1alpha1.TLSSpec{{}, nil} {
+		before := s.podUIDs()
+		s.edit(func(next *v1alpha1.LockstepClusterSpec) { next.TLS = spec })
 		s.eventually("every instance has changed over, with its data", func() (bool, string) {
 			changed := 0
 			for _, name := range []string{"demo-1", "demo-2", "demo-3"} {
-				if i := s.world.byName(name); i != nil {
+				if i := s.world.byName(name); i != nil && !slices.Contains(before, s.podUID(name)) {
 					s.world.change(func() {
-						if !i.dead && (i.shows != nil) == (spec != nil) && i.offset >= 100 {
+						if !i.dead && i.shows != nil && i.offset >= 100 {
 							changed++
 						}
 					})
@@ -158,7 +185,7 @@ func TestTLSIsTurnedOnAndOffByARollingUpdate(t *testing.T) {
 		s.ready()
 	}
 	if c := s.get("demo"); meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCertificateValid) != nil {
-		t.Error("the condition about certificates stays without TLS")
+		t.Error("the condition about certificates stays without spec.tls")
 	}
 }
 

@@ -141,7 +141,7 @@ func (h host) MayReplace(d decide.PodDeletion) (bool, error) {
 		return false, nil
 	}
 	config := h.observer.wanted.Objects(h.Scope).ConfigMap
-	mountable := h.Applied.Has("ConfigMap", config) && h.memory.certificates.Serves(h.Cluster.Spec.TLS)
+	mountable := h.Applied.Has("ConfigMap", config) && h.memory.certificates.Serves(h.Cluster.Spec.ClientTLS())
 	if !mountable || (d.Reason == decide.DeleteOutdated && !h.users().DecidedOnPresent()) {
 		return false, nil
 	}

@@ -20,7 +20,8 @@ import (
 // ensureObjects makes everything that the pods need before they are made. If one
 // object is refused or fails, it still makes the rest.
 func (p *pass) ensureObjects(ctx context.Context) error {
-	failures := []error{p.certificates().Ensure(ctx), p.users().Ensure(ctx)}
+	failures := []error{p.certificates().Ensure(ctx)} // first, because NAME-app has the CA
+	failures = append(failures, p.users().Ensure(ctx))
 	p.certificates().AskInstances(ctx)
 	if lifecycle.Paused(p.Cluster) || p.NeverAccepted() {
 		return errors.Join(failures...)

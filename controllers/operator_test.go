@@ -357,13 +357,11 @@ func TestAMistakeThatLeavesNothingToMountReplacesNoPod(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1})
-	c := s.ready()
+	s.ready()
 	before := s.podUID("demo-1")
-	patched := c.DeepCopy()
-	patched.Spec.TLS = &v1alpha1.TLSSpec{CertificateSecret: &corev1.LocalObjectReference{Name: "typo"}, ClientCertificates: v1alpha1.ClientCertificatesNone, Plaintext: v1alpha1.PlaintextRefused}
-	if err := s.client.Patch(t.Context(), patched, client.MergeFrom(c)); err != nil {
-		t.Fatal(err)
-	}
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) {
+		spec.TLS = &v1alpha1.TLSSpec{CertificateSecret: &corev1.LocalObjectReference{Name: "typo"}}
+	})
 	s.eventuallyCluster("Stalled names the secret", func(c *v1alpha1.LockstepCluster) bool {
 		stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
 		return strings.Contains(stalled.Message, "Secret typo")
@@ -371,12 +369,7 @@ func TestAMistakeThatLeavesNothingToMountReplacesNoPod(t *testing.T) {
 	if s.podUID("demo-1") != before {
 		t.Error("the pod was replaced")
 	}
-	c = s.get("demo")
-	mended := c.DeepCopy()
-	mended.Spec.TLS.CertificateSecret = nil
-	if err := s.client.Patch(t.Context(), mended, client.MergeFrom(c)); err != nil {
-		t.Fatal(err)
-	}
+	s.edit(func(spec *v1alpha1.LockstepClusterSpec) { spec.TLS.CertificateSecret = nil })
 	s.eventuallyCluster("the mended spec has its pod", func(c *v1alpha1.LockstepCluster) bool {
 		return s.podUID("demo-1") != before && isReady(c)
 	})

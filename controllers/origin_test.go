@@ -21,7 +21,7 @@ import (
 // movingIn is the spec of one, whose password is in the secret "old".
 func movingIn() v1alpha1.LockstepClusterSpec {
 	return v1alpha1.LockstepClusterSpec{Bootstrap: &v1alpha1.BootstrapSpec{ReplicaOf: &v1alpha1.OriginSpec{
-		Host: "old.example", Port: 6379,
+		Host: "old.example", Port: 6379, Plaintext: v1alpha1.PlaintextAccepted,
 		PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "old"}, Key: "password"},
 	}}}
 }

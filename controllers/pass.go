@@ -63,7 +63,10 @@ func (p *pass) routes() routes.Keeper {
 
 func (p *pass) users() users.Keeper {
 	views := func() map[string]decide.View { return p.Fleet.Views(p.Key, 0) }
-	return users.Keeper{Scope: p.Scope, Memory: &p.memory.users, Every: cmp.Or(p.PasswordsEvery, passwordsEvery), Views: views, Store: p.status().Store}
+	return users.Keeper{
+		Scope: p.Scope, Memory: &p.memory.users, Every: cmp.Or(p.PasswordsEvery, passwordsEvery), Views: views, Store: p.status().Store,
+		Authorities: p.memory.certificates.Authorities(),
+	}
 }
 
 func (p *pass) certificates() certificates.Keeper {

@@ -46,6 +46,7 @@ func TestALoadBalancerAndAPolicyComeAndGo(t *testing.T) {
 	s := newScene(t)
 	s.create("demo", v1alpha1.LockstepClusterSpec{Instances: 1, NetworkPolicy: &v1alpha1.NetworkPolicySpec{}, Services: v1alpha1.ServicesSpec{ReadWrite: v1alpha1.ServiceSpec{
 		Type: corev1.ServiceTypeLoadBalancer, LoadBalancerSourceRanges: []string{"10.0.0.0/8"}, LoadBalancerClass: new("example.com/internal"), Labels: map[string]string{"a": "b"},
+		Plaintext:   v1alpha1.PlaintextAccepted,
 		Annotations: map[string]string{"service.beta.kubernetes.io/aws-load-balancer-nlb-target-type": "ip"},
 	}}})
 	s.ready()

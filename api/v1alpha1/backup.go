@@ -57,9 +57,15 @@ type StoreAccess struct {
 	// caSecret is the key of a Secret with the store's private CA, in PEM form.
 	// +optional
 	CASecret *corev1.SecretKeySelector `json:"caSecret,omitempty"`
+	// plaintext: Accepted allows an endpoint with http:// whose host is not the name of a Service.
+	// +kubebuilder:validation:Enum=Accepted
+	// +optional
+	Plaintext Plaintext `json:"plaintext,omitempty"`
 }
 
 // BackupSpec configures continuous backup. No change of it replaces an instance.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.plaintext) || !self.destination.contains('endpoint=') || self.destination.matches('[?&]endpoint=(https|http(://|%3A%2F%2F)([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})((:|%3A)[0-9]+)?(/|%2F|&|$))') || oldSelf.hasValue() && oldSelf.value().destination == self.destination && !has(oldSelf.value().plaintext)",optionalOldSelf=true,message="the endpoint of destination has no TLS, and may be outside Kubernetes: use https:// or a Service's name (NAME.NAMESPACE.svc), or allow clear text with 'plaintext: Accepted' in backup"
 type BackupSpec struct {
 	// destination is the bucket and prefix, such as s3://backups/prod?region=eu-west-1.
 	// The cluster's archive goes below DESTINATION/NAME, and outlives the cluster.
@@ -117,6 +123,8 @@ type StoreEncryption struct {
 }
 
 // ArchiveSource is an archive to restore. Nothing but the bucket has to be left of its cluster.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.plaintext) || !self.source.contains('endpoint=') || self.source.matches('[?&]endpoint=(https|http(://|%3A%2F%2F)([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})((:|%3A)[0-9]+)?(/|%2F|&|$))') || oldSelf.hasValue() && oldSelf.value().source == self.source && !has(oldSelf.value().plaintext)",optionalOldSelf=true,message="the endpoint of source has no TLS, and may be outside Kubernetes: use https:// or a Service's name (NAME.NAMESPACE.svc), or allow clear text with 'plaintext: Accepted' in bootstrap.recovery.archive (kubectl lockstep restore --accept-plaintext)"
 type ArchiveSource struct {
 	// source is what the cluster had as spec.backup.destination.
 	Source StoreURL `json:"source"`

@@ -88,6 +88,8 @@ type SnapshotSpec struct {
 }
 
 // OriginSpec is a server outside the cluster, and how to be admitted as its replica.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.tls) || has(self.plaintext) || self.host.matches('^([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})$') || oldSelf.hasValue() && oldSelf.value().host == self.host && !has(oldSelf.value().tls) && !has(oldSelf.value().plaintext)",optionalOldSelf=true,message="the link to host has no TLS, and may leave Kubernetes: set tls, use a Service's name (NAME.NAMESPACE.svc), or allow clear text with 'plaintext: Accepted' beside host"
 type OriginSpec struct {
 	// host name or IP address of the server.
 	// +kubebuilder:validation:MaxLength=253
@@ -110,6 +112,10 @@ type OriginSpec struct {
 	// tls encrypts the links to the server.
 	// +optional
 	TLS *OriginTLSSpec `json:"tls,omitempty"`
+	// plaintext: Accepted allows links without tls to a host that is not the name of a Service.
+	// +kubebuilder:validation:Enum=Accepted
+	// +optional
+	Plaintext Plaintext `json:"plaintext,omitempty"`
 }
 
 // OriginTLSSpec says how to encrypt the links to a server outside the cluster.

@@ -89,7 +89,7 @@ func TestEachFieldOfATemplateReachesTheShardsOrIsRefused(t *testing.T) {
 		"podTemplate":        {"{metadata: {labels: {a: b}}}", inTurn},
 		"consistencyChecks":  {"{interval: 6h}", inTurn},
 		"networkPolicy":      {"{}", inTurn},
-		"services":           {"{readWrite: {type: LoadBalancer}}", inTurn},
+		"services":           {"{readWrite: {type: LoadBalancer, plaintext: Accepted}}", inTurn},
 		"monitoring":         {"{scrapeAnnotations: false}", inTurn},
 		"access":             {"Open", atOnce},
 		"passwordSecret":     {"{name: a, key: b}", atOnce},

@@ -84,6 +84,9 @@ type LockstepClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.resources) || !has(self.resources.limits) || !('memory' in self.resources.limits) || type(self.resources.limits['memory']) == string && self.resources.limits['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.resources.limits['memory'])) || type(self.autoscaling.maxMemoryLimit) == string && self.autoscaling.maxMemoryLimit.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.limits['memory'])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit))) <= 0",message="resources.limits.memory must not be above autoscaling.maxMemoryLimit: memory starts at the first and grows up to the second"
 // +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.resources) || !has(self.resources.requests) || !('memory' in self.resources.requests) || type(self.resources.requests['memory']) == string && self.resources.requests['memory'].matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.resources.requests['memory'])) || type(self.autoscaling.maxMemoryLimit) == string && self.autoscaling.maxMemoryLimit.matches('[eE][+-]?[0-9]{3}') || !isQuantity(string(self.autoscaling.maxMemoryLimit)) || quantity(string(self.resources.requests['memory'])).compareTo(quantity(string(self.autoscaling.maxMemoryLimit))) <= 0",message="resources.requests.memory must not be above autoscaling.maxMemoryLimit: memory starts at the first and grows up to the second"
 // +kubebuilder:validation:XValidation:rule="!has(self.autoscaling) || !has(self.config) || !('maxmemory' in self.config)",message="config.maxmemory cannot be set beside autoscaling, which raises maxmemory as the data grows: remove one of them"
+// +kubebuilder:validation:XValidation:rule="has(self.tls) || self.?services.?readWrite.?type.orValue('ClusterIP') == 'ClusterIP' || has(self.services.readWrite.plaintext) || oldSelf.hasValue() && !has(oldSelf.value().tls) && oldSelf.value().?services.?readWrite.?type.orValue('ClusterIP') == self.services.readWrite.type && !has(oldSelf.value().services.readWrite.plaintext)",optionalOldSelf=true,message="services.readWrite would serve clients outside Kubernetes without TLS: set 'tls: {}', or allow clear text with 'plaintext: Accepted' in services.readWrite"
+// +kubebuilder:validation:XValidation:rule="has(self.tls) || self.?services.?readOnly.?type.orValue('ClusterIP') == 'ClusterIP' || has(self.services.readOnly.plaintext) || oldSelf.hasValue() && !has(oldSelf.value().tls) && oldSelf.value().?services.?readOnly.?type.orValue('ClusterIP') == self.services.readOnly.type && !has(oldSelf.value().services.readOnly.plaintext)",optionalOldSelf=true,message="services.readOnly would serve clients outside Kubernetes without TLS: set 'tls: {}', or allow clear text with 'plaintext: Accepted' in services.readOnly"
+// +kubebuilder:validation:XValidation:rule="has(self.tls) || self.?services.?sentinel.?type.orValue('ClusterIP') == 'ClusterIP' || has(self.services.sentinel.plaintext) || oldSelf.hasValue() && !has(oldSelf.value().tls) && oldSelf.value().?services.?sentinel.?type.orValue('ClusterIP') == self.services.sentinel.type && !has(oldSelf.value().services.sentinel.plaintext)",optionalOldSelf=true,message="services.sentinel would serve clients outside Kubernetes without TLS: set 'tls: {}', or allow clear text with 'plaintext: Accepted' in services.sentinel"
 type LockstepClusterSpec struct {
 	// instances is the number of servers, the primary included. With 3 or more, the loss of one leaves a majority;
 	// with 2, an isolated primary depends on the operator to keep accepting writes.
@@ -148,8 +151,8 @@ type LockstepClusterSpec struct {
 	// +optional
 	Standby *StandbySpec `json:"standby,omitempty"`
 
-	// tls encrypts the connections of clients, and those between instances. "tls: {}" is
-	// enough.
+	// tls makes clients encrypt: "tls: {}" is enough. If unset, clients may choose between TLS and plain text. The links
+	// between instances, shards and the archiver are always encrypted.
 	// +optional
 	TLS *TLSSpec `json:"tls,omitempty"`
 
@@ -574,6 +577,11 @@ type ServiceSpec struct {
 	// +kubebuilder:validation:Enum=ClusterIP;NodePort;LoadBalancer
 	// +optional
 	Type corev1.ServiceType `json:"type,omitempty"`
+	// plaintext: Accepted allows the types NodePort and LoadBalancer without spec.tls. Data and passwords then leave
+	// Kubernetes in clear text, unless clients choose TLS.
+	// +kubebuilder:validation:Enum=Accepted
+	// +optional
+	Plaintext Plaintext `json:"plaintext,omitempty"`
 	// annotations of the service, for load balancers and DNS.
 	// +optional
 	Annotations map[string]string `json:"annotations,omitempty"`

@@ -2,7 +2,7 @@ package v1alpha1
 
 import corev1 "k8s.io/api/core/v1"
 
-// TLSSpec encrypts what clients and instances say to each other.
+// TLSSpec says how clients encrypt. The links between instances are encrypted without it.
 //
 // +kubebuilder:validation:XValidation:rule="self.clientCertificates == 'None' || has(self.clientCASecret)",message="tls.clientCASecret must be set when tls.clientCertificates is Optional or Required: it names the CAs whose certificates clients may present"
 // +kubebuilder:validation:XValidation:rule="!has(self.certificateSecret) || !has(self.dnsNames)",message="tls.dnsNames has no meaning with tls.certificateSecret: the names are in that certificate"
@@ -40,6 +40,14 @@ type TLSSpec struct {
 	// +kubebuilder:validation:Enum=Refused;Accepted
 	// +optional
 	Plaintext Plaintext `json:"plaintext,omitempty"`
+}
+
+// ClientTLS is the TLS that port 6379 has: spec.tls, or else TLS beside plain text, with a certificate of the cluster's CA.
+func (s *LockstepClusterSpec) ClientTLS() *TLSSpec {
+	if s.TLS != nil {
+		return s.TLS
+	}
+	return &TLSSpec{ClientCertificates: ClientCertificatesNone, Plaintext: PlaintextAccepted}
 }
 
 // ClientCertificates reports whether clients show a certificate.

@@ -96,7 +96,7 @@ var creations = []struct {
 	{"nor a backlog", cluster("replication: {backlog: {disk: '1e100'}}"), "replication.backlog.disk must be a quantity"},
 	{"a quantity is short", cluster("resources: {limits: {memory: '" + strings.Repeat("0", 64) + "1Gi'}}"), "Too long"},
 
-	{"a cluster can begin as a replica", cluster("bootstrap: {replicaOf: {host: old.example}}"), ""},
+	{"a cluster can begin as a replica", cluster("bootstrap: {replicaOf: {host: redis.old.svc}}"), ""},
 	{"a URL is no host", cluster("bootstrap: {replicaOf: {host: 'redis://old.example'}}"), "must be a host name or an IP address, without a scheme"},
 	{"a bootstrap from nowhere is refused", cluster("bootstrap: {}"), "leave bootstrap out for a cluster that begins empty"},
 
@@ -183,7 +183,8 @@ var creations = []struct {
 
 	{"a service of an unknown type names the others", cluster("services: {readWrite: {type: ExternalName}}"),
 		`supported values: "ClusterIP", "NodePort", "LoadBalancer"`},
-	{"a load balancer with annotations is allowed", cluster("services: {readWrite: {type: LoadBalancer, annotations: {a.b/c: d}}}"), ""},
+	{"a load balancer with annotations is allowed",
+		cluster("services: {readWrite: {type: LoadBalancer, plaintext: Accepted, annotations: {a.b/c: d}}}"), ""},
 	{"the operator's labels are not the user's", cluster("monitoring: {podLabels: {lockstep.dev/role: primary}}"), "the operator sets those"},
 	{"one name may be watched in two databases", cluster("monitoring: {keys: [{name: a}, {name: a, database: 1}]}"), ""},
 	{"a key that is watched twice is refused", cluster("monitoring: {keys: [{name: a}, {name: a, database: 0}]}"), "Duplicate value"},
@@ -224,13 +225,18 @@ var changes = []struct {
 	{"the class can change", "storage: {className: slow}", "storage: {className: fast}", ""},
 	{"a volume cannot become ephemeral", "{}", "storage: {ephemeral: true}", "storage.ephemeral cannot be changed"},
 	{"the limit of ephemeral storage can shrink", "storage: {ephemeral: true, size: 2Gi}", "storage: {ephemeral: true, size: 1Gi}", ""},
-	{"a cluster with data cannot begin anew as a replica", "{}", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap can be set only when the cluster is created"},
-	{"the old server can move", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap: {replicaOf: {host: 10.0.0.1}}", ""},
-	{"the old server is not left by naming a file", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap: {snapshot: {claimName: backup}}", "bootstrap.replicaOf cannot be exchanged"},
-	{"nor by naming a volume", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap: {recovery: {claimName: old-1-data}}", "bootstrap.replicaOf cannot be exchanged"},
-	{"a cluster that began with a file follows nobody later", "bootstrap: {snapshot: {claimName: backup}}", "bootstrap: {replicaOf: {host: old.example}}", "bootstrap.replicaOf cannot be exchanged"},
+	{"a cluster with data cannot begin anew as a replica", "{}", "bootstrap: {replicaOf: {host: redis.old.svc}}",
+		"bootstrap can be set only when the cluster is created"},
+	{"the old server can move", "bootstrap: {replicaOf: {host: redis.old.svc}}",
+		"bootstrap: {replicaOf: {host: 10.0.0.1, plaintext: Accepted}}", ""},
+	{"the old server is not left by naming a file", "bootstrap: {replicaOf: {host: redis.old.svc}}",
+		"bootstrap: {snapshot: {claimName: backup}}", "bootstrap.replicaOf cannot be exchanged"},
+	{"nor by naming a volume", "bootstrap: {replicaOf: {host: redis.old.svc}}",
+		"bootstrap: {recovery: {claimName: old-1-data}}", "bootstrap.replicaOf cannot be exchanged"},
+	{"a cluster that began with a file follows nobody later", "bootstrap: {snapshot: {claimName: backup}}",
+		"bootstrap: {replicaOf: {host: redis.old.svc}}", "bootstrap.replicaOf cannot be exchanged"},
 	{"a copy that fails can be corrected", "bootstrap: {snapshot: {claimName: backup}}", "bootstrap: {recovery: {claimName: old-1-data}}", ""},
-	{"the old server can be left", "bootstrap: {replicaOf: {host: old.example}}", "{}", ""},
+	{"the old server can be left", "bootstrap: {replicaOf: {host: redis.old.svc}}", "{}", ""},
 	{"replicas cannot be made to evict later", "config: {timeout: '0'}", "config: {replica-ignore-maxmemory: 'no'}", "replica-ignore-maxmemory cannot be set"},
 	{"instances can be added and removed", "instances: 3", "instances: 5", ""},
 }
@@ -307,7 +313,7 @@ passwordOverlap: 1h30m0s
 replication: {backlog: {minWindow: 1m30s}}
 failover: {automatic: false, detectionTimeout: 750ms}
 config: {timeout: '300'}
-services: {readWrite: {type: NodePort}}
+services: {readWrite: {type: NodePort, plaintext: Accepted}}
 `), nil)
 	checkAnswer(t, answer, "")
 	typed := &v1alpha1.LockstepCluster{}

@@ -1,4 +1,4 @@
-# A standby of the cluster "east". The two Secrets are copies of that cluster's.
+# A standby of the cluster "east". The Secret is a copy of that cluster's.
 apiVersion: lockstep.dev/v1alpha1
 kind: LockstepCluster
 metadata:
@@ -8,4 +8,4 @@ spec:
     host: east.example.com
     passwordSecret: {name: east-app, key: password}
     tls:
-      caSecret: {name: east-trust, key: ca.crt}
+      caSecret: {name: east-app, key: ca.crt}

@@ -1,4 +1,4 @@
-# Clients and instances encrypt. The certificate is one that cert-manager keeps in a
+# Clients have to encrypt. The certificate is one that cert-manager keeps in a
 # Secret; with "tls: {}" the cluster's own CA issues it.
 apiVersion: lockstep.dev/v1alpha1
 kind: LockstepCluster

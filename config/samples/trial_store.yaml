@@ -1,5 +1,5 @@
 # An S3 store with the bucket "backups", to try backups without a cloud account. Its data goes with its pod, and its key is public.
-# destination: s3://backups?endpoint=http://POD-IP:8333
+# destination: s3://backups?endpoint=http://POD-IP:8333, with plaintext: Accepted
 apiVersion: v1
 kind: Secret
 metadata:

@@ -160,7 +160,9 @@ func assignment(c *v1alpha1.LockstepCluster, instances map[string]*corev1.Pod, p
 		if pod == nil || pod.Status.PodIP == "" {
 			continue
 		}
-		source := control.Source{Address: address(pod, desired.ClientPort), TLS: servesTLS(c, pod), User: instance.ReplicationUser, Password: password}
+		source := control.Source{
+			Address: address(pod, desired.ClientPort), TLS: desired.ServesTLS(pod), User: instance.ReplicationUser, Password: password,
+		}
 		switch {
 		case m.Name == c.Status.Primary:
 			primary = append(primary, source)
@@ -172,13 +174,6 @@ func assignment(c *v1alpha1.LockstepCluster, instances map[string]*corev1.Pod, p
 	cannotWait := len(replicas) == 0 && (len(backups) > 0 || len(c.Spec.FencedInstances) > 0)
 	return control.Assignment{Sources: append(replicas, primary...), SnapshotOnPrimary: c.Spec.Instances == 1 || cannotWait,
 		Backups: backups, AcceptHistory: true, Set: desired.ArchivedSet(c)}
-}
-
-// servesTLS goes by the pod, which differs from the spec during a rolling update.
-func servesTLS(c *v1alpha1.LockstepCluster, pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
-		return v.Secret != nil && v.Secret.SecretName == desired.ClientSecretName(c.Name)
-	})
 }
 
 func address(pod *corev1.Pod, port int) string {

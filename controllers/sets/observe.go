@@ -222,14 +222,10 @@ func (s *shard) endpoint() *instance.Endpoint {
 	if pod == nil {
 		return nil
 	}
-	e := &instance.Endpoint{
-		Host: pod.Status.PodIP, Port: desired.ClientPort, TLS: s.Spec.TLS != nil,
+	return &instance.Endpoint{
+		Host: pod.Status.PodIP, Port: desired.ClientPort, TLS: desired.ServesTLS(pod),
 		Name: pki.ServerName(pki.Cluster{Namespace: s.Namespace, Name: s.Name}),
 	}
-	if st := s.views[pod.Name].Status; st != nil {
-		e.TLS = st.TLS // an update may not have reached it
-	}
-	return e
 }
 
 // settled reports whether the cluster is ready, and has done all that it was asked. Annotations have no generation.

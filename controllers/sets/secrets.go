@@ -25,19 +25,28 @@ func (p *pass) keepSecrets(ctx context.Context, creating bool) error {
 		return nil
 	}
 	m.secretsFor, m.secretsDue = 0, p.Now().Add(lookAgain)
-	for _, keep := range []func(context.Context) error{p.keepAuthority, p.keepCredentials, p.keepAppSecret} {
-		if err := keep(ctx); err != nil {
-			return err
-		}
+	authorities, err := p.keepAuthority(ctx)
+	if err != nil {
+		return err
+	}
+	if authorities, err = p.keepTrust(ctx, authorities); err != nil {
+		return err
+	}
+	if err := p.keepCredentials(ctx); err != nil {
+		return err
+	}
+	if err := p.keepAppSecret(ctx, authorities); err != nil {
+		return err
 	}
 	m.secretsFor = p.set.Generation
 	return nil
 }
 
-func (p *pass) keepAuthority(ctx context.Context) error {
+// keepAuthority keeps the CA, and returns the certificates by which to trust it.
+func (p *pass) keepAuthority(ctx context.Context) ([]byte, error) {
 	have, copied, err := p.secretAndCopy(ctx, desired.AuthoritySecretName)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if have.UID != "" {
 		copied = have.Data
@@ -45,31 +54,30 @@ func (p *pass) keepAuthority(ctx context.Context) error {
 	material, _, err := pki.Renew(pki.Cluster(p.key(p.set.Name)), pki.Secrets{Authority: copied}.Material(), p.Now())
 	name := desired.AuthoritySecretName(p.set.Name)
 	if err != nil {
-		return problemf(v1alpha1.ReasonCertificatesInvalid, "Secret %s: %v; delete it to have it restored from a shard", name, err)
+		return nil, problemf(v1alpha1.ReasonCertificatesInvalid, "Secret %s: %v; delete it to have it restored from a shard", name, err)
 	}
-	if err := p.writeSecret(ctx, have, desired.Secret(desired.AsCluster(p.set), name, material.Secrets().Authority)); err != nil {
-		return err
-	}
-	return p.keepTrust(ctx, material.Trust)
+	return material.Trust, p.writeSecret(ctx, have, desired.Secret(desired.AsCluster(p.set), name, material.Secrets().Authority))
 }
 
-func (p *pass) keepTrust(ctx context.Context, authorities []byte) error {
+// keepTrust returns the authorities that clients need: the set's own, or those of the user's certificate, which are empty
+// until a shard has read it. With template.tls it keeps them in NAME-trust.
+func (p *pass) keepTrust(ctx context.Context, authorities []byte) ([]byte, error) {
 	tls := p.set.Spec.Template.TLS
 	if tls == nil {
-		return nil
+		return authorities, nil
 	}
 	have, copied, err := p.secretAndCopy(ctx, desired.TrustSecretName)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if tls.CertificateSecret != nil {
 		authorities = copied[desired.TrustKey] // the shard has checked the certificate
 	}
 	if len(authorities) == 0 {
 		p.awaitSecret()
-		return nil
+		return nil, nil
 	}
-	return p.writeSecret(ctx, have, desired.TrustSecret(desired.AsCluster(p.set), authorities))
+	return authorities, p.writeSecret(ctx, have, desired.TrustSecret(desired.AsCluster(p.set), authorities))
 }
 
 // keepCredentials keeps the password between shards. The rest follows the oldest shard, so that a new one also
@@ -86,7 +94,7 @@ func (p *pass) keepCredentials(ctx context.Context) error {
 	return p.writeSecret(ctx, have, want)
 }
 
-func (p *pass) keepAppSecret(ctx context.Context) error {
+func (p *pass) keepAppSecret(ctx context.Context, authorities []byte) error {
 	have, copied, err := p.secretAndCopy(ctx, desired.AppSecretName)
 	if err != nil || have.UID != "" && !desired.MadeByOperator(have) { // somebody else provides it
 		return err
@@ -103,7 +111,7 @@ func (p *pass) keepAppSecret(ctx context.Context) error {
 			return nil
 		}
 	}
-	want := desired.AppSecret(desired.AsCluster(p.set), password)
+	want := desired.AppSecret(desired.AsCluster(p.set), password, authorities)
 	for key, value := range have.Data {
 		if want.Data[key] == nil { // others have added it
 			want.Data[key] = value

@@ -130,6 +130,9 @@ func (n *Node) describe(out *resp.Writer, s *slots.Shard, a slots.Address) {
 	if a == n.self {
 		offset = n.host.Offset()
 	}
+	if cfg := n.host.Config(); cfg.TLSPlaintext && cfg.Port == 0 && n.mapHasTLSPorts() {
+		status.otherPort = a.Port // one port serves both kinds of clients, and each kind looks for its own field
+	}
 	fields, ip := 7, a.Host
 	if status.otherPort != 0 {
 		fields++

@@ -21,7 +21,7 @@ func TestClientsTakeTheURIOfASecretAsItIs(t *testing.T) {
 	const password = "p@ss/w:rd%+é ?#"
 	onBoth(t, func(t *testing.T, s *servertest.Instance) {
 		cluster := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
-		secret := desired.AppSecret(cluster, password)
+		secret := desired.AppSecret(cluster, password, nil)
 		made, err := url.Parse(string(secret.Data["uri"]))
 		if err != nil {
 			t.Fatal(err)

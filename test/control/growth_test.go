@@ -29,7 +29,7 @@ func TestAMigrationTakesNoMoreThanItCanGrowFor(t *testing.T) {
 		}
 	}
 	spec := v1alpha1.LockstepClusterSpec{Instances: 1, Bootstrap: &v1alpha1.BootstrapSpec{ReplicaOf: &v1alpha1.OriginSpec{
-		Host: host, Port: int32(port),
+		Host: host, Port: int32(port), Plaintext: v1alpha1.PlaintextAccepted,
 		PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "old"}, Key: "password"},
 	}}}
 	smallAndGrowing(&spec)

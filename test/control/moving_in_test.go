@@ -49,7 +49,7 @@ func (c *cluster) annotate(key, value string) {
 func TestMovingIn(t *testing.T) {
 	host, port := startOldServer(t)
 	c := newCluster(t, v1alpha1.LockstepClusterSpec{Bootstrap: &v1alpha1.BootstrapSpec{ReplicaOf: &v1alpha1.OriginSpec{
-		Host: host, Port: int32(port),
+		Host: host, Port: int32(port), Plaintext: v1alpha1.PlaintextAccepted,
 		PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "old"}, Key: "password"},
 	}}}, func(o *v1alpha1.LockstepCluster) {
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: o.Namespace, Name: "old"}, Data: map[string][]byte{"password": []byte("old-password")}}
@@ -73,7 +73,7 @@ func TestMovingIn(t *testing.T) {
 	t.Logf("in step after %v; %s; %s", inStep.Round(time.Millisecond), o.Status.Bootstrap.Remark, show(o.Status.LastFailover))
 }
 
-// TestTLSIsTurnedOnUnderWrites: clients that do not encrypt yet are served on, and those that do
+// TestTLSIsTurnedOnUnderWrites: with spec.tls, clients that do not encrypt yet are served on, and those that do
 // trust what the cluster shows.
 func TestTLSIsTurnedOnUnderWrites(t *testing.T) {
 	t.Parallel()

@@ -38,6 +38,7 @@ func TestNoSlotMovesBeforeTheLoadBalancerIsReady(t *testing.T) {
 	t.Parallel()
 	spec := shardsOf(1, 1)
 	spec.Announce, spec.Template.Services.ReadWrite.Type = "{shard}.db.example.com:6379", corev1.ServiceTypeLoadBalancer
+	spec.Template.Services.ReadWrite.Plaintext = v1alpha1.PlaintextAccepted
 	s := newSet(t, spec)
 	provision := func(shard string) {
 		s.says(v1alpha1.ConditionReady, v1alpha1.ReasonWaiting, "external address of its Service "+shard+"-rw")

@@ -123,13 +123,16 @@ func (s *shardSet) balanced() *v1alpha1.LockstepShardSet {
 }
 
 // options are those of an application that knows only the set's Secrets. Its dialer stands in for DNS and kube-proxy.
-func (s *shardSet) options() *redis.ClusterOptions {
+func (s *shardSet) options() *redis.ClusterOptions { return s.optionsOf("uri") }
+
+// optionsOf takes the URI from a key of NAME-app.
+func (s *shardSet) optionsOf(uriKey string) *redis.ClusterOptions {
 	s.t.Helper()
-	o, err := redis.ParseClusterURL(string(s.secret("-app", "uri")))
+	o, err := redis.ParseClusterURL(string(s.secret("-app", uriKey)))
 	s.home.succeeds(err)
 	roots, encrypts := x509.NewCertPool(), o.TLSConfig != nil
 	if encrypts {
-		roots.AppendCertsFromPEM(s.secret("-trust", desired.TrustKey))
+		roots.AppendCertsFromPEM(s.secret("-app", desired.TrustKey))
 	}
 	o.ReadTimeout, o.WriteTimeout = rig.Deadline, rig.Deadline
 	o.Dialer = func(ctx context.Context, network, address string) (net.Conn, error) {

@@ -29,7 +29,7 @@ func (c *cluster) exposed(to *cluster) (*v1alpha1.StandbySpec, *proxy.Proxy) {
 		c.t.Fatal(err)
 	}
 	return &v1alpha1.StandbySpec{OriginSpec: v1alpha1.OriginSpec{
-		Host: host, Port: int32(balancer.Port()),
+		Host: host, Port: int32(balancer.Port()), Plaintext: v1alpha1.PlaintextAccepted,
 		PasswordSecret: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}, Key: "password"},
 	}}, balancer
 }

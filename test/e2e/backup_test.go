@@ -27,12 +27,17 @@ func (c *cluster) admitTo(store storetest.Store) {
 	}
 }
 
+// storeAccess goes with admitTo. The tests' store is outside Kubernetes, and has no TLS.
+func storeAccess() v1alpha1.StoreAccess {
+	return v1alpha1.StoreAccess{CredentialsSecret: &corev1.LocalObjectReference{Name: "s3"}, Plaintext: v1alpha1.PlaintextAccepted}
+}
+
 func (c *cluster) backUpTo(store storetest.Store) {
 	c.t.Helper()
 	c.admitTo(store)
 	c.update(func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Backup = &v1alpha1.BackupSpec{Destination: v1alpha1.StoreURL(store.URL("prod"))}
-		lc.Spec.Backup.CredentialsSecret = &corev1.LocalObjectReference{Name: "s3"}
+		lc.Spec.Backup.StoreAccess = storeAccess()
 	})
 	c.waitTrue(v1alpha1.ConditionBackupCurrent)
 }
@@ -108,7 +113,7 @@ func TestBackupOutlivesFailoversAFlushAndItsNamespace(t *testing.T) {
 	}
 	t.Cleanup(func() { removeNamespace(t, ns) })
 	c.admitTo(store)
-	restore := "restore shop --credentials-secret s3 --archive " + archiveID + " --from " + store.URL("prod")
+	restore := "restore shop --credentials-secret s3 --accept-plaintext --archive " + archiveID + " --from " + store.URL("prod")
 	c.succeeds("archives shop --credentials-secret s3 --image "+image+" --from "+store.URL("prod"), "(?s)namespace e2e-shop.*FLUSHALL")
 	c.fails(restore+" --until 2020-01-01T00:00:00Z", `TargetUnreachable.*`+time.Now().UTC().Format("2006-"))
 	c.succeeds(restore+" --before-flush", fmt.Sprintf("(?s)Done.*FLUSHALL.*Warning.*e2e-shop.*%d keys restored, 0 evicted", acknowledged))

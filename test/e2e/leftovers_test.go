@@ -159,7 +159,7 @@ func TestLeftoversOfASetAreCompletedFromS3(t *testing.T) {
 	s := setIn(t, "restored")
 	store := storetest.S3(t, controlPlane)
 	s.seed.admitTo(store)
-	spec, access := smallShards(2), v1alpha1.StoreAccess{CredentialsSecret: &corev1.LocalObjectReference{Name: "s3"}}
+	spec, access := smallShards(2), storeAccess()
 	spec.Template.Backup = &v1alpha1.BackupSpec{Destination: v1alpha1.StoreURL(store.URL("prod")), StoreAccess: access, DrillSchedule: v1alpha1.ScheduleNever}
 	spec.Template.Bootstrap = &v1alpha1.BootstrapSpec{Recovery: &v1alpha1.RecoverySpec{
 		Archive: &v1alpha1.ArchiveSource{Source: spec.Template.Backup.Destination, StoreAccess: access, IfEmpty: v1alpha1.IfEmptyCreate},

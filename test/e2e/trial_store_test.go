@@ -51,6 +51,7 @@ func TestTheTrialStoreUndoesAFlush(t *testing.T) {
 		destination := fmt.Sprintf("s3://backups?endpoint=http://%s:8333", c.pod("store").Status.PodIP)
 		lc.Spec.Backup = &v1alpha1.BackupSpec{Destination: v1alpha1.StoreURL(destination)}
 		lc.Spec.Backup.CredentialsSecret = &corev1.LocalObjectReference{Name: "store"}
+		lc.Spec.Backup.Plaintext = v1alpha1.PlaintextAccepted
 	})
 	c.waitTrue(v1alpha1.ConditionBackupCurrent)
 	c.waitTrue(v1alpha1.ConditionBackupVerified)

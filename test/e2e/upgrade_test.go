@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/test/chaos"
 )
 
@@ -38,7 +39,7 @@ func TestUpgrade(t *testing.T) {
 
 	checkSet := startReleasedSet(t)
 
-	resyncs, pinnedPods := map[*cluster][]string{}, pinned.podUIDs()
+	resyncs := map[*cluster][]string{}
 	for c := range clusters {
 		resyncs[c] = c.events("FullResync")
 	}
@@ -47,15 +48,11 @@ func TestUpgrade(t *testing.T) {
 	upgradeOperator(t, image)
 	for c, want := range clusters {
 		c.waitImage(want)
+		c.waitTLS() // which replaces the pods of a pinned image too
 	}
 	for c, writer := range writers {
 		c.mustHaveLostNothing(writer, start)
-		if clusters[c] == image {
-			c.mustHaveResyncedPartially(resyncs[c])
-		}
-	}
-	if now := pinned.podUIDs(); !slices.Equal(now, pinnedPods) {
-		t.Errorf("the upgrade has replaced pods whose image is pinned: %v, then %v", pinnedPods, now)
+		c.mustHaveResyncedPartially(resyncs[c])
 	}
 	checkSet(image)
 	pinned.loseAndRecover(fault{name: "released server killed", strike: killProcess}, 0)
@@ -81,6 +78,7 @@ func TestUpgradeOfOneCluster(t *testing.T) {
 	c.applyWithoutMode()
 
 	c.changeReleaseWithRestarts(image, func() { upgradeOperator(t, image) })
+	c.waitTLS()
 	c.mustHaveResyncedPartially(resyncs)
 	c.applyWithoutMode()
 	c.applyWithoutMode("--server-side")
@@ -263,15 +261,25 @@ func (c *cluster) mustHaveResyncedPartially(earlier []string) {
 
 func (c *cluster) waitImage(image string) {
 	c.t.Helper()
-	eventually(c.t, 4*settle, "all instances of "+c.name+" to run "+image, func() (bool, string) {
+	c.waitPods("run "+image, func(pod *corev1.Pod) bool { return pod.Spec.Containers[0].Image == image })
+}
+
+func (c *cluster) waitTLS() {
+	c.t.Helper()
+	c.waitPods("speak TLS", desired.ServesTLS)
+}
+
+func (c *cluster) waitPods(what string, does func(*corev1.Pod) bool) {
+	c.t.Helper()
+	eventually(c.t, 4*settle, "all instances of "+c.name+" to "+what, func() (bool, string) {
 		members := c.get().Status.Members
 		for _, m := range members {
 			pod := &corev1.Pod{}
 			if err := kube.Get(c.t.Context(), types.NamespacedName{Namespace: c.namespace, Name: m.Name}, pod); err != nil {
 				return false, err.Error()
 			}
-			if has := pod.Spec.Containers[0].Image; has != image {
-				return false, m.Name + " runs " + has
+			if !does(pod) {
+				return false, m.Name + " does not, and runs " + pod.Spec.Containers[0].Image
 			}
 		}
 		return len(members) > 0, "no members"

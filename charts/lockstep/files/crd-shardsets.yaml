@@ -223,6 +223,10 @@ spec:
                             5m
                           rule: self.matches('^([0-9]+(s|m))+$') && duration(self)
                             >= duration('1s') && duration(self) <= duration('5m')
+                      plaintext:
+                        enum:
+                        - Accepted
+                        type: string
                       podLabels:
                         additionalProperties:
                           maxLength: 63
@@ -311,6 +315,15 @@ spec:
                     required:
                     - destination
                     type: object
+                    x-kubernetes-validations:
+                    - message: 'the endpoint of destination has no TLS, and may be
+                        outside Kubernetes: use https:// or a Service''s name (NAME.NAMESPACE.svc),
+                        or allow clear text with ''plaintext: Accepted'' in backup'
+                      optionalOldSelf: true
+                      rule: has(self.plaintext) || !self.destination.contains('endpoint=')
+                        || self.destination.matches('[?&]endpoint=(https|http(://|%3A%2F%2F)([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})((:|%3A)[0-9]+)?(/|%2F|&|$))')
+                        || oldSelf.hasValue() && oldSelf.value().destination == self.destination
+                        && !has(oldSelf.value().plaintext)
                   bootstrap:
                     properties:
                       discardHistory:
@@ -355,6 +368,10 @@ spec:
                                 - Fail
                                 - Create
                                 type: string
+                              plaintext:
+                                enum:
+                                - Accepted
+                                type: string
                               podLabels:
                                 additionalProperties:
                                   maxLength: 63
@@ -376,6 +393,17 @@ spec:
                             required:
                             - source
                             type: object
+                            x-kubernetes-validations:
+                            - message: 'the endpoint of source has no TLS, and may
+                                be outside Kubernetes: use https:// or a Service''s
+                                name (NAME.NAMESPACE.svc), or allow clear text with
+                                ''plaintext: Accepted'' in bootstrap.recovery.archive
+                                (kubectl lockstep restore --accept-plaintext)'
+                              optionalOldSelf: true
+                              rule: has(self.plaintext) || !self.source.contains('endpoint=')
+                                || self.source.matches('[?&]endpoint=(https|http(://|%3A%2F%2F)([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})((:|%3A)[0-9]+)?(/|%2F|&|$))')
+                                || oldSelf.hasValue() && oldSelf.value().source ==
+                                self.source && !has(oldSelf.value().plaintext)
                           backup:
                             maxLength: 253
                             type: string
@@ -423,6 +451,10 @@ spec:
                             - key
                             type: object
                             x-kubernetes-map-type: atomic
+                          plaintext:
+                            enum:
+                            - Accepted
+                            type: string
                           port:
                             default: 6379
                             format: int32
@@ -463,6 +495,14 @@ spec:
                         required:
                         - host
                         type: object
+                        x-kubernetes-validations:
+                        - message: 'the link to host has no TLS, and may leave Kubernetes:
+                            set tls, use a Service''s name (NAME.NAMESPACE.svc), or
+                            allow clear text with ''plaintext: Accepted'' beside host'
+                          optionalOldSelf: true
+                          rule: has(self.tls) || has(self.plaintext) || self.host.matches('^([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})$')
+                            || oldSelf.hasValue() && oldSelf.value().host == self.host
+                            && !has(oldSelf.value().tls) && !has(oldSelf.value().plaintext)
                       snapshot:
                         properties:
                           claimName:
@@ -1792,6 +1832,10 @@ spec:
                             maximum: 65535
                             minimum: 1
                             type: integer
+                          plaintext:
+                            enum:
+                            - Accepted
+                            type: string
                           type:
                             default: ClusterIP
                             enum:
@@ -1837,6 +1881,10 @@ spec:
                             maximum: 65535
                             minimum: 1
                             type: integer
+                          plaintext:
+                            enum:
+                            - Accepted
+                            type: string
                           type:
                             default: ClusterIP
                             enum:
@@ -1887,6 +1935,10 @@ spec:
                             maximum: 65535
                             minimum: 1
                             type: integer
+                          plaintext:
+                            enum:
+                            - Accepted
+                            type: string
                           primaryHost:
                             pattern: ^[A-Za-z0-9][A-Za-z0-9.:-]{0,252}$
                             type: string
@@ -1945,6 +1997,10 @@ spec:
                         - key
                         type: object
                         x-kubernetes-map-type: atomic
+                      plaintext:
+                        enum:
+                        - Accepted
+                        type: string
                       port:
                         default: 6379
                         format: int32
@@ -1990,6 +2046,14 @@ spec:
                     required:
                     - host
                     type: object
+                    x-kubernetes-validations:
+                    - message: 'the link to host has no TLS, and may leave Kubernetes:
+                        set tls, use a Service''s name (NAME.NAMESPACE.svc), or allow
+                        clear text with ''plaintext: Accepted'' beside host'
+                      optionalOldSelf: true
+                      rule: has(self.tls) || has(self.plaintext) || self.host.matches('^([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})$')
+                        || oldSelf.hasValue() && oldSelf.value().host == self.host
+                        && !has(oldSelf.value().tls) && !has(oldSelf.value().plaintext)
                   storage:
                     default:
                       ephemeral: false
@@ -2213,6 +2277,30 @@ spec:
                     raises maxmemory as the data grows: remove one of them'
                   rule: '!has(self.autoscaling) || !has(self.config) || !(''maxmemory''
                     in self.config)'
+                - message: 'services.readWrite would serve clients outside Kubernetes
+                    without TLS: set ''tls: {}'', or allow clear text with ''plaintext:
+                    Accepted'' in services.readWrite'
+                  optionalOldSelf: true
+                  rule: has(self.tls) || self.?services.?readWrite.?type.orValue('ClusterIP')
+                    == 'ClusterIP' || has(self.services.readWrite.plaintext) || oldSelf.hasValue()
+                    && !has(oldSelf.value().tls) && oldSelf.value().?services.?readWrite.?type.orValue('ClusterIP')
+                    == self.services.readWrite.type && !has(oldSelf.value().services.readWrite.plaintext)
+                - message: 'services.readOnly would serve clients outside Kubernetes
+                    without TLS: set ''tls: {}'', or allow clear text with ''plaintext:
+                    Accepted'' in services.readOnly'
+                  optionalOldSelf: true
+                  rule: has(self.tls) || self.?services.?readOnly.?type.orValue('ClusterIP')
+                    == 'ClusterIP' || has(self.services.readOnly.plaintext) || oldSelf.hasValue()
+                    && !has(oldSelf.value().tls) && oldSelf.value().?services.?readOnly.?type.orValue('ClusterIP')
+                    == self.services.readOnly.type && !has(oldSelf.value().services.readOnly.plaintext)
+                - message: 'services.sentinel would serve clients outside Kubernetes
+                    without TLS: set ''tls: {}'', or allow clear text with ''plaintext:
+                    Accepted'' in services.sentinel'
+                  optionalOldSelf: true
+                  rule: has(self.tls) || self.?services.?sentinel.?type.orValue('ClusterIP')
+                    == 'ClusterIP' || has(self.services.sentinel.plaintext) || oldSelf.hasValue()
+                    && !has(oldSelf.value().tls) && oldSelf.value().?services.?sentinel.?type.orValue('ClusterIP')
+                    == self.services.sentinel.type && !has(oldSelf.value().services.sentinel.plaintext)
             required:
             - shards
             type: object

@@ -222,6 +222,12 @@ spec:
                     - message: backup.interval must be a duration between 1s and 5m
                       rule: self.matches('^([0-9]+(s|m))+$') && duration(self) >=
                         duration('1s') && duration(self) <= duration('5m')
+                  plaintext:
+                    description: 'plaintext: Accepted allows an endpoint with http://
+                      whose host is not the name of a Service.'
+                    enum:
+                    - Accepted
+                    type: string
                   podLabels:
                     additionalProperties:
                       description: LabelValue is the value of a label.
@@ -347,6 +353,15 @@ spec:
                 required:
                 - destination
                 type: object
+                x-kubernetes-validations:
+                - message: 'the endpoint of destination has no TLS, and may be outside
+                    Kubernetes: use https:// or a Service''s name (NAME.NAMESPACE.svc),
+                    or allow clear text with ''plaintext: Accepted'' in backup'
+                  optionalOldSelf: true
+                  rule: has(self.plaintext) || !self.destination.contains('endpoint=')
+                    || self.destination.matches('[?&]endpoint=(https|http(://|%3A%2F%2F)([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})((:|%3A)[0-9]+)?(/|%2F|&|$))')
+                    || oldSelf.hasValue() && oldSelf.value().destination == self.destination
+                    && !has(oldSelf.value().plaintext)
               bootstrap:
                 description: |-
                   bootstrap says where the data of a new cluster comes from. Without it the cluster
@@ -437,6 +452,12 @@ spec:
                             - Fail
                             - Create
                             type: string
+                          plaintext:
+                            description: 'plaintext: Accepted allows an endpoint with
+                              http:// whose host is not the name of a Service.'
+                            enum:
+                            - Accepted
+                            type: string
                           podLabels:
                             additionalProperties:
                               description: LabelValue is the value of a label.
@@ -463,6 +484,17 @@ spec:
                         required:
                         - source
                         type: object
+                        x-kubernetes-validations:
+                        - message: 'the endpoint of source has no TLS, and may be
+                            outside Kubernetes: use https:// or a Service''s name
+                            (NAME.NAMESPACE.svc), or allow clear text with ''plaintext:
+                            Accepted'' in bootstrap.recovery.archive (kubectl lockstep
+                            restore --accept-plaintext)'
+                          optionalOldSelf: true
+                          rule: has(self.plaintext) || !self.source.contains('endpoint=')
+                            || self.source.matches('[?&]endpoint=(https|http(://|%3A%2F%2F)([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})((:|%3A)[0-9]+)?(/|%2F|&|$))')
+                            || oldSelf.hasValue() && oldSelf.value().source == self.source
+                            && !has(oldSelf.value().plaintext)
                       backup:
                         description: backup is the name of a LockstepBackup in the
                           archive. The resource need not exist any more.
@@ -542,6 +574,12 @@ spec:
                         - key
                         type: object
                         x-kubernetes-map-type: atomic
+                      plaintext:
+                        description: 'plaintext: Accepted allows links without tls
+                          to a host that is not the name of a Service.'
+                        enum:
+                        - Accepted
+                        type: string
                       port:
                         default: 6379
                         description: port of the server.
@@ -610,6 +648,14 @@ spec:
                     required:
                     - host
                     type: object
+                    x-kubernetes-validations:
+                    - message: 'the link to host has no TLS, and may leave Kubernetes:
+                        set tls, use a Service''s name (NAME.NAMESPACE.svc), or allow
+                        clear text with ''plaintext: Accepted'' beside host'
+                      optionalOldSelf: true
+                      rule: has(self.tls) || has(self.plaintext) || self.host.matches('^([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})$')
+                        || oldSelf.hasValue() && oldSelf.value().host == self.host
+                        && !has(oldSelf.value().tls) && !has(oldSelf.value().plaintext)
                   snapshot:
                     description: |-
                       snapshot is a file with which the first instance begins, such as a dump.rdb of Redis or
@@ -3074,6 +3120,13 @@ spec:
                         maximum: 65535
                         minimum: 1
                         type: integer
+                      plaintext:
+                        description: |-
+                          plaintext: Accepted allows the types NodePort and LoadBalancer without spec.tls. Data and passwords then leave
+                          Kubernetes in clear text, unless clients choose TLS.
+                        enum:
+                        - Accepted
+                        type: string
                       type:
                         default: ClusterIP
                         description: 'type of the service: ClusterIP, NodePort or
@@ -3135,6 +3188,13 @@ spec:
                         maximum: 65535
                         minimum: 1
                         type: integer
+                      plaintext:
+                        description: |-
+                          plaintext: Accepted allows the types NodePort and LoadBalancer without spec.tls. Data and passwords then leave
+                          Kubernetes in clear text, unless clients choose TLS.
+                        enum:
+                        - Accepted
+                        type: string
                       type:
                         default: ClusterIP
                         description: 'type of the service: ClusterIP, NodePort or
@@ -3207,6 +3267,13 @@ spec:
                         maximum: 65535
                         minimum: 1
                         type: integer
+                      plaintext:
+                        description: |-
+                          plaintext: Accepted allows the types NodePort and LoadBalancer without spec.tls. Data and passwords then leave
+                          Kubernetes in clear text, unless clients choose TLS.
+                        enum:
+                        - Accepted
+                        type: string
                       primaryHost:
                         description: |-
                           primaryHost is named instead of the primary's pod, for clients outside Kubernetes:
@@ -3296,6 +3363,12 @@ spec:
                     - key
                     type: object
                     x-kubernetes-map-type: atomic
+                  plaintext:
+                    description: 'plaintext: Accepted allows links without tls to
+                      a host that is not the name of a Service.'
+                    enum:
+                    - Accepted
+                    type: string
                   port:
                     default: 6379
                     description: port of the server.
@@ -3370,6 +3443,14 @@ spec:
                 required:
                 - host
                 type: object
+                x-kubernetes-validations:
+                - message: 'the link to host has no TLS, and may leave Kubernetes:
+                    set tls, use a Service''s name (NAME.NAMESPACE.svc), or allow
+                    clear text with ''plaintext: Accepted'' beside host'
+                  optionalOldSelf: true
+                  rule: has(self.tls) || has(self.plaintext) || self.host.matches('^([a-z][-a-z0-9]*|[-a-z0-9.]+[.]svc([.]cluster[.]local)?[.]?|127([.][0-9]+){3})$')
+                    || oldSelf.hasValue() && oldSelf.value().host == self.host &&
+                    !has(oldSelf.value().tls) && !has(oldSelf.value().plaintext)
               storage:
                 default:
                   ephemeral: false
@@ -3431,8 +3512,8 @@ spec:
                   rule: '!self.ephemeral || !has(self.className)'
               tls:
                 description: |-
-                  tls encrypts the connections of clients, and those between instances. "tls: {}" is
-                  enough.
+                  tls makes clients encrypt: "tls: {}" is enough. If unset, clients may choose between TLS and plain text. The links
+                  between instances, shards and the archiver are always encrypted.
                 properties:
                   certificateSecret:
                     description: |-
@@ -3670,6 +3751,30 @@ spec:
                 maxmemory as the data grows: remove one of them'
               rule: '!has(self.autoscaling) || !has(self.config) || !(''maxmemory''
                 in self.config)'
+            - message: 'services.readWrite would serve clients outside Kubernetes
+                without TLS: set ''tls: {}'', or allow clear text with ''plaintext:
+                Accepted'' in services.readWrite'
+              optionalOldSelf: true
+              rule: has(self.tls) || self.?services.?readWrite.?type.orValue('ClusterIP')
+                == 'ClusterIP' || has(self.services.readWrite.plaintext) || oldSelf.hasValue()
+                && !has(oldSelf.value().tls) && oldSelf.value().?services.?readWrite.?type.orValue('ClusterIP')
+                == self.services.readWrite.type && !has(oldSelf.value().services.readWrite.plaintext)
+            - message: 'services.readOnly would serve clients outside Kubernetes without
+                TLS: set ''tls: {}'', or allow clear text with ''plaintext: Accepted''
+                in services.readOnly'
+              optionalOldSelf: true
+              rule: has(self.tls) || self.?services.?readOnly.?type.orValue('ClusterIP')
+                == 'ClusterIP' || has(self.services.readOnly.plaintext) || oldSelf.hasValue()
+                && !has(oldSelf.value().tls) && oldSelf.value().?services.?readOnly.?type.orValue('ClusterIP')
+                == self.services.readOnly.type && !has(oldSelf.value().services.readOnly.plaintext)
+            - message: 'services.sentinel would serve clients outside Kubernetes without
+                TLS: set ''tls: {}'', or allow clear text with ''plaintext: Accepted''
+                in services.sentinel'
+              optionalOldSelf: true
+              rule: has(self.tls) || self.?services.?sentinel.?type.orValue('ClusterIP')
+                == 'ClusterIP' || has(self.services.sentinel.plaintext) || oldSelf.hasValue()
+                && !has(oldSelf.value().tls) && oldSelf.value().?services.?sentinel.?type.orValue('ClusterIP')
+                == self.services.sentinel.type && !has(oldSelf.value().services.sentinel.plaintext)
           status:
             default: {}
             description: |-

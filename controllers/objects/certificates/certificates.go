@@ -56,12 +56,13 @@ func (m *Memory) Due() (api, clients time.Time) { return m.due, m.clients.due }
 // Shown is what the instances have last shown to clients, by their names.
 func (m *Memory) Shown() map[string]decide.ShownCertificate { return m.clients.shown }
 
-// Serves reports whether the Secret has every file that a server with these settings reads.
+// Authorities are what clients need to trust the certificate that they are shown, in PEM; empty while that is not known.
+func (m *Memory) Authorities() []byte { return m.clients.authorities }
+
+// Serves reports whether the Secret has every file that a server with these settings reads. A certificate of the
+// cluster's CA does not stand in for the user's: a server that refuses plain text would then have no clients.
 func (m *Memory) Serves(tls *v1alpha1.TLSSpec) bool {
-	if tls == nil {
-		return true
-	}
-	return m.clients.stored && (tls.ClientCASecret == nil || m.clients.storedCA)
+	return m.clients.stored && !m.clients.standsIn && (tls.ClientCASecret == nil || m.clients.storedCA)
 }
 
 // Ensure makes and renews all certificates.
@@ -130,6 +131,7 @@ func (k Keeper) ensureCertificates(ctx context.Context) error {
 	}
 	if len(changes) > 0 {
 		k.Instances.Forget(k.Key)
+		k.Memory.clients.due = now // the certificate for clients may be of the same CA
 	}
 	k.Memory.generation = k.Cluster.Generation
 	// At least every hour, so that a deleted secret comes back.

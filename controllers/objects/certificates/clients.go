@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -25,6 +26,8 @@ const (
 	// cluster's own authority is looked at as often as passwords are: programs mount what they need
 	// to trust it, and cannot start when somebody has deleted that.
 	foreignCertEvery = 10 * time.Second
+	// unmountedEvery is the same without spec.tls. Only instances mount that Secret, and podsMayMissSecrets covers them.
+	unmountedEvery = time.Hour
 	// shownEvery is how often the instances are asked which certificate they show, once all show
 	// the right one, and spreadEvery before.
 	shownEvery  = 5 * time.Minute
@@ -35,32 +38,30 @@ const (
 
 // clientCerts is what a reconciler keeps of the certificates that clients are shown.
 type clientCerts struct {
-	generation int64 // of the spec for which the secret was last written
-	due        time.Time
-	read       time.Time         // when the secret was last looked at
-	stored     bool              // there is a secret, which the pods can mount
-	storedCA   bool              // it holds authorities of clients
-	wanted     *x509.Certificate // nil: not known
-	askedAt    time.Time
-	shown      map[string]decide.ShownCertificate // by the instance's name
+	generation  int64 // of the spec for which the secret was last written
+	due         time.Time
+	read        time.Time         // when the secret was last looked at
+	stored      bool              // there is a secret, which the pods can mount
+	storedCA    bool              // it holds authorities of clients
+	standsIn    bool              // it still holds a certificate of the cluster's CA, although the spec names one of the user's
+	wanted      *x509.Certificate // nil: not known
+	authorities []byte            // that clients need to trust it
+	askedAt     time.Time
+	shown       map[string]decide.ShownCertificate // by the instance's name
 }
 
 // ensureClientCertificate keeps the secret from which the instances read the certificate that
 // they show to clients. Only certificates that can be used get into it, wherever they come
 // from: a mistake changes nothing for running clients.
 func (k Keeper) ensureClientCertificate(ctx context.Context) error {
-	m := &k.Memory.clients
-	if k.Cluster.Spec.TLS == nil {
-		*m = clientCerts{}
-		return nil
-	}
+	m, spec := &k.Memory.clients, k.Cluster.Spec.ClientTLS()
 	if m.generation == k.Cluster.Generation && m.due.After(k.Now()) && !k.podsMayMissSecrets(m.read) {
 		return nil
 	}
 	m.read = k.Now()
 	name := desired.ClientSecretName(k.Cluster.Name)
 	have, err := k.ownSecret(ctx, name)
-	if err != nil || have == nil && k.Memory.due.IsZero() { // the authority comes first
+	if err != nil {
 		return err
 	}
 	presentCA := have.Data[desired.ClientCAKey]
@@ -70,11 +71,12 @@ func (k Keeper) ensureClientCertificate(ctx context.Context) error {
 		present = pki.Pair{Cert: have.Data[corev1.TLSCertKey], Key: have.Data[corev1.TLSPrivateKeyKey]}
 	}
 	pair, trust, err := k.clientPair(ctx, present)
+	m.standsIn = spec.CertificateSecret != nil && pair.Cert == nil && present.IsForClients()
 	if err != nil || pair.Cert == nil {
 		return err
 	}
 	content := map[string][]byte{corev1.TLSCertKey: pair.Cert, corev1.TLSPrivateKeyKey: pair.Key}
-	if from := k.Cluster.Spec.TLS.ClientCASecret; from != nil {
+	if from := spec.ClientCASecret; from != nil {
 		authorities, err := k.SecretKey(ctx, "spec.tls.clientCASecret", from)
 		if err != nil {
 			return err
@@ -98,36 +100,47 @@ func (k Keeper) ensureClientCertificate(ctx context.Context) error {
 		return err
 	}
 	m.stored, m.storedCA = true, len(content[desired.ClientCAKey]) > 0
-	trusted, err := k.ownSecret(ctx, desired.TrustSecretName(k.Cluster.Name))
-	if err != nil {
-		return err
-	}
-	if err := k.putSecret(ctx, trusted, desired.TrustSecret(k.Cluster, trust)); err != nil {
+	m.authorities = trust
+	if err := k.ensureTrustSecret(ctx, trust); err != nil {
 		return err
 	}
 	if m.wanted == nil || !m.wanted.Equal(cert) {
 		m.askedAt = time.Time{}
 	}
-	m.generation, m.wanted, m.due = k.Cluster.Generation, cert, k.Now().Add(k.Every)
-	if k.Cluster.Spec.TLS.CertificateSecret != nil || k.Cluster.Spec.TLS.ClientCASecret != nil {
-		m.due = k.Now().Add(foreignCertEvery)
-	}
+	m.generation, m.wanted, m.due = k.Cluster.Generation, cert, k.nextLook()
 	return nil
+}
+
+// nextLook is when to check the Secrets for clients again.
+func (k Keeper) nextLook() time.Time {
+	switch spec := k.Cluster.Spec.TLS; {
+	case spec == nil:
+		return k.Now().Add(unmountedEvery)
+	case spec.CertificateSecret != nil, spec.ClientCASecret != nil:
+		return k.Now().Add(foreignCertEvery)
+	}
+	return k.Now().Add(k.Every)
+}
+
+// ensureTrustSecret keeps NAME-trust for a cluster with spec.tls. Beside other clusters that name may be taken, by the
+// copy that a standby has of its source's.
+func (k Keeper) ensureTrustSecret(ctx context.Context, authorities []byte) error {
+	if k.Cluster.Spec.TLS == nil {
+		return nil
+	}
+	have, err := k.ownSecret(ctx, desired.TrustSecretName(k.Cluster.Name))
+	if err != nil {
+		return err
+	}
+	return k.putSecret(ctx, have, desired.TrustSecret(k.Cluster, authorities))
 }
 
 // clientPair is the certificate to show, with what clients need to trust it. It is empty when
 // there is none yet that can be used, and the status says why.
 func (k Keeper) clientPair(ctx context.Context, present pki.Pair) (pair pki.Pair, trust []byte, err error) {
-	from := k.Cluster.Spec.TLS.CertificateSecret
+	from := k.Cluster.Spec.ClientTLS().CertificateSecret
 	if from == nil {
-		authority := &corev1.Secret{}
-		key := types.NamespacedName{Namespace: k.Cluster.Namespace, Name: desired.AuthoritySecretName(k.Cluster.Name)}
-		if err := k.Live.Get(ctx, key, authority); err != nil {
-			return pair, nil, fmt.Errorf("get secret %s: %w", key.Name, err)
-		}
-		material := pki.Secrets{Authority: authority.Data}.Material()
-		pair, err = pki.ForClients(material, present, desired.DNSNames(k.Cluster), k.Now())
-		return pair, material.Trust, err
+		return k.issuedPair(ctx, present)
 	}
 	secret := &corev1.Secret{}
 	err = k.Live.Get(ctx, types.NamespacedName{Namespace: k.Cluster.Namespace, Name: from.Name}, secret)
@@ -148,6 +161,21 @@ func (k Keeper) clientPair(ctx context.Context, present pki.Pair) (pair pki.Pair
 		trust = issuers(pair.Cert)
 	}
 	return pair, trust, nil
+}
+
+// issuedPair is clientPair for a certificate of the cluster's own CA. A CA that is missing, invalid or somebody else's is
+// left to ensureCertificates, which makes or reports it.
+func (k Keeper) issuedPair(ctx context.Context, present pki.Pair) (pair pki.Pair, trust []byte, err error) {
+	authority, err := k.Secret(ctx, desired.AuthoritySecretName(k.Cluster.Name))
+	if authority == nil || !desired.Owns(k.Cluster, authority) {
+		return pair, nil, err
+	}
+	material := pki.Secrets{Authority: authority.Data}.Material()
+	pair, err = pki.ForClients(material, present, desired.DNSNames(k.Cluster), k.Now())
+	if errors.Is(err, pki.ErrAuthority) {
+		return pki.Pair{}, nil, nil
+	}
+	return pair, material.Trust, err
 }
 
 // issuers are the certificates behind the first one of a chain. One that comes alone has to be trusted itself.
@@ -182,9 +210,13 @@ func (k Keeper) putSecret(ctx context.Context, have, want *corev1.Secret) error 
 }
 
 // AskInstances asks the instances which certificate they show, by a handshake: what is in
-// a secret says little about what clients see.
+// a secret says little about what clients see. The answers are for the condition CertificateValid, which needs spec.tls.
 func (k Keeper) AskInstances(ctx context.Context) {
 	m := &k.Memory.clients
+	if k.Cluster.Spec.TLS == nil {
+		m.shown, m.askedAt = nil, time.Time{}
+		return
+	}
 	every := spreadEvery
 	if m.allShow(k.Obs.Members) {
 		every = shownEvery

@@ -12,16 +12,21 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/objects/credentials"
 )
 
-// AppSecret tells applications how to connect to the primary: user, password, host and port,
-// and all of them as one URI. Changing the password in it changes the user's password.
-func AppSecret(c *v1alpha1.LockstepCluster, password string) *corev1.Secret {
-	scheme, host := "redis", WriterHost(c)
-	if c.Spec.TLS != nil {
-		scheme = "rediss"
+// KeyTLSURI is the key of NAME-app with the URI for TLS. The key uri has that only with spec.tls, because a
+// client that was not given the CA could not connect.
+const KeyTLSURI = "tls-uri"
+
+// AppSecret tells applications how to connect to the primary: user, password, host and port, all of them as one URI,
+// and the authorities to trust, which are empty while they are not known. Changing the password in it changes the
+// user's password.
+func AppSecret(c *v1alpha1.LockstepCluster, password string, authorities []byte) *corev1.Secret {
+	host, port := WriterHost(c), strconv.Itoa(ClientPort)
+	tlsURI := url.URL{Scheme: "rediss", User: url.UserPassword(v1alpha1.DefaultUser, password), Host: net.JoinHostPort(host, port)}
+	uri := tlsURI
+	if c.Spec.TLS == nil {
+		uri.Scheme = "redis"
 	}
-	port := strconv.Itoa(ClientPort)
-	uri := url.URL{Scheme: scheme, User: url.UserPassword(v1alpha1.DefaultUser, password), Host: net.JoinHostPort(host, port)}
-	return &corev1.Secret{
+	secret := &corev1.Secret{
 		ObjectMeta: object(c, AppSecretName(c.Name), ComponentCredentials),
 		Type:       corev1.SecretTypeBasicAuth,
 		Data: map[string][]byte{
@@ -30,8 +35,13 @@ func AppSecret(c *v1alpha1.LockstepCluster, password string) *corev1.Secret {
 			"host":                      []byte(host),
 			"port":                      []byte(port),
 			"uri":                       []byte(uri.String()),
+			KeyTLSURI:                   []byte(tlsURI.String()),
 		},
 	}
+	if len(authorities) > 0 {
+		secret.Data[TrustKey] = authorities
+	}
+	return secret
 }
 
 // Keys of the secret with the credentials.

@@ -60,11 +60,7 @@ func Config(c *v1alpha1.LockstepCluster) string {
 	line := func(name string, value any) { fmt.Fprintf(&b, "%s %v\n", name, value) }
 
 	b.WriteString("# Written by the Lockstep operator from the LockstepCluster's spec.\n")
-	if c.Spec.TLS == nil {
-		line("port", ClientPort)
-	} else {
-		tlsLines(c.Spec.TLS, line)
-	}
+	tlsLines(c.Spec.ClientTLS(), line)
 	line("protected-mode", "no")
 	line("dir", dataDirectory)
 	plan, limited := planMemory(c)

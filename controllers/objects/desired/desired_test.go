@@ -63,7 +63,7 @@ func TestPodsHaveNoAccessToTheKubernetesAPI(t *testing.T) {
 func TestThePodMountsNoKeyButItsOwn(t *testing.T) {
 	pod := Pod(sample(t, "lockstep_v1alpha1_lockstepcluster.yaml"), "demo-1", inputs)
 	for _, volume := range pod.Spec.Volumes {
-		if volume.Secret != nil && volume.Secret.SecretName != ServerSecretName("demo") {
+		if s := volume.Secret; s != nil && s.SecretName != ServerSecretName("demo") && s.SecretName != ClientSecretName("demo") {
 			t.Errorf("the pod mounts the secret %s", volume.Secret.SecretName)
 		}
 	}
@@ -131,7 +131,8 @@ func TestTheConfigurationFile(t *testing.T) {
 		{
 			name:   "says where the server is and that it is managed",
 			change: func(*v1alpha1.LockstepClusterSpec) {},
-			want: []string{"port 6379", "dir /data", "lockstep-managed yes", "lockstep-cluster default/demo", "repl-backlog-size 67108864",
+			want: []string{"tls-port 6379", "lockstep-tls-plaintext yes", "dir /data", "lockstep-managed yes",
+				"lockstep-cluster default/demo", "repl-backlog-size 67108864",
 				"appendonly yes", "appendfsync everysec", "auto-aof-rewrite-min-size 67108864", `save ""`},
 			not: []string{"maxmemory", "requirepass", "replicaof", "client-output-buffer-limit"},
 		},

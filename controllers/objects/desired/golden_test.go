@@ -56,7 +56,7 @@ func everything(c *v1alpha1.LockstepCluster) []runtime.Object {
 	for _, slice := range EndpointSlices(c, ReadWriteName(c.Name), nil, primary) {
 		objects = append(objects, slice)
 	}
-	return append(objects, ServiceAccount(c), DisruptionBudget(c), AppSecret(c, "drawn-by-the-operator"))
+	return append(objects, ServiceAccount(c), DisruptionBudget(c), AppSecret(c, "drawn-by-the-operator", []byte("the CA")))
 }
 
 func TestTheObjectsOfTheSamplesAreThoseInTestdata(t *testing.T) {

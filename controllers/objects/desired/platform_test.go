@@ -18,15 +18,16 @@ func withSpec(t *testing.T, spec string) *v1alpha1.LockstepCluster {
 	return c
 }
 
-// The revisions were computed by the release fca52b6a. With other ones, an upgrade replaces everybody's pods.
+// With other revisions, an upgrade replaces even the pods of a pinned image, and its notes must say so. That of "tls: {}" was
+// computed by the release fca52b6a. The others are of 0.9.0, which gives every pod TLS.
 func TestPodsOfTheLastReleaseKeepTheirRevisions(t *testing.T) {
 	for spec, want := range map[string]string{
-		"resources: {limits: {memory: 4Gi}}": "d20d828353",
-		"resources: {requests: {cpu: 2}}":    "d739d1c56e",
-		"storage: {ephemeral: true}":         "2034d9a5c4",
+		"resources: {limits: {memory: 4Gi}}": "3cadfee291",
+		"resources: {requests: {cpu: 2}}":    "884a551f90",
+		"storage: {ephemeral: true}":         "138708b22e",
 		"tls: {}":                            "b9d861092c",
-		"{instances: 1, storage: {size: 128Mi}, config: {timeout: '5'}, monitoring: {podLabels: {a: b}}}": "89af090b7f",
-		"{}": "74d0947dec",
+		"{instances: 1, storage: {size: 128Mi}, config: {timeout: '5'}, monitoring: {podLabels: {a: b}}}": "a1e33af079",
+		"{}": "990cbab0fa",
 	} {
 		if got := Pod(withSpec(t, spec), "demo-1", inputs).Annotations[v1alpha1.AnnotationRevision]; got != want {
 			t.Errorf("%s has the revision %s, want %s", spec, got, want)
@@ -61,7 +62,8 @@ podTemplate:
     - {name: server, env: [{name: TZ, value: UTC}], securityContext: {runAsUser: 7}}
 `), "demo-1", inputs)
 	spec, server := pod.Spec, pod.Spec.Containers[0]
-	if spec.ServiceAccountName != "mine" || *spec.TerminationGracePeriodSeconds != 300 || len(spec.Volumes) != 4 || len(spec.Containers) != 2 ||
+	if spec.ServiceAccountName != "mine" || *spec.TerminationGracePeriodSeconds != 300 ||
+		len(spec.Volumes) != 5 || len(spec.Containers) != 2 ||
 		len(server.Env) != 1 || *server.SecurityContext.RunAsUser != 7 || !*server.SecurityContext.ReadOnlyRootFilesystem ||
 		pod.Annotations["cluster-autoscaler.kubernetes.io/safe-to-evict"] != "true" || pod.Annotations["karpenter.sh/do-not-disrupt"] != "true" {
 		t.Errorf("not all of it arrived in %v", pod)

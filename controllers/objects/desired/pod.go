@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -32,7 +33,7 @@ const (
 	volumeData   = "data"
 	volumeConfig = "config"
 	volumeCerts  = "tls"
-	// volumeClientCerts is there with spec.tls.
+	// volumeClientCerts has the certificate that clients are shown.
 	volumeClientCerts = "client-tls"
 )
 
@@ -55,9 +56,7 @@ func Pod(cluster *v1alpha1.LockstepCluster, instance string, in PodInputs) *core
 	config := ConfigMap(c)
 	meta.Annotations = podAnnotations(c, config)
 	pod := &corev1.Pod{ObjectMeta: meta, Spec: podSpec(c, instance, config.Name, in)}
-	if c.Spec.TLS != nil {
-		mountClientCerts(c, &pod.Spec)
-	}
+	mountClientCerts(c, &pod.Spec)
 	if patched, err := withTemplate(pod.Spec, c.Spec.PodTemplate); err == nil { // CheckPlatform reports the error
 		pod.Spec = patched
 	}
@@ -166,6 +165,12 @@ func mountClientCerts(c *v1alpha1.LockstepCluster, spec *corev1.PodSpec) {
 	}}})
 	server := &spec.Containers[0]
 	server.VolumeMounts = append(server.VolumeMounts, corev1.VolumeMount{Name: volumeClientCerts, MountPath: clientCertsDirectory, ReadOnly: true})
+}
+
+// ServesTLS reports whether the server of an instance's pod speaks TLS. Only in a pod that the operator of 0.8.0 has made
+// it may not, until the rolling update has replaced that pod.
+func ServesTLS(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == volumeClientCerts })
 }
 
 // securityContext is the one in the spec, because the user knows what the platform

@@ -35,15 +35,12 @@ func RestoreKeysPod(c *v1alpha1.LockstepCluster, in PodInputs, user string, pass
 	reader := &pod.Spec.Containers[0]
 	reader.Resources = resources(sized.InForce(c))
 	addScratch(c, pod)
-	target := url.URL{Scheme: "redis", Host: net.JoinHostPort(WriterHost(c), strconv.Itoa(ClientPort))}
+	target := url.URL{Scheme: "rediss", Host: net.JoinHostPort(WriterHost(c), strconv.Itoa(ClientPort))}
 	if password != nil {
 		target.User = url.User(user)
 		reader.Env = append(reader.Env, corev1.EnvVar{Name: control.EnvTargetPassword, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: password}})
 	}
-	if c.Spec.TLS != nil {
-		target.Scheme = "rediss"
-		mountCertificates(c, pod)
-	}
+	mountCertificates(c, pod)
 	addArg(reader, control.FlagInto, target.String())
 	return pod
 }

@@ -21,6 +21,7 @@ const shardPlaceholder = "{shard}"
 // ApplyTemplate gives a shard the spec of its set. Its bootstrap and its fenced instances are its own.
 func ApplyTemplate(set *v1alpha1.LockstepShardSet, c *v1alpha1.LockstepCluster) {
 	c.Spec = templateFor(set, c)
+	c.Spec.CarryOverPlaintext()
 	if c.Spec.TLS != nil && c.Spec.TLS.CertificateSecret == nil {
 		for _, name := range announcedNames(set, c.Name) {
 			if !slices.Contains(c.Spec.TLS.DNSNames, name) {

@@ -49,6 +49,7 @@ func RestoreShard(c *v1alpha1.LockstepCluster, from *v1alpha1.ArchiveSource, pla
 		Archive: &v1alpha1.ArchiveSource{Source: from.Source, StoreAccess: *from.StoreAccess.DeepCopy(), ClusterName: source},
 		Until:   plan.Until, Backup: control.ShardBackup(plan.Backup, source),
 	}}
+	c.Spec.CarryOverPlaintext()
 	if plan.BesideVolumes {
 		c.Spec.Bootstrap.Recovery.Archive.IfEmpty = v1alpha1.IfEmptyCreate // see ResumesLatest
 	}

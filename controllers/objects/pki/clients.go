@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+// clientsPort is the subject of the certificates that ForClients issues.
+const clientsPort = "clients' port"
+
 // ForClients returns the certificate that clients are shown: have, or a new one when have runs
 // out, is not of the present authority, or has other names. names are sorted. The material is
 // what Renew has returned.
@@ -25,10 +28,16 @@ func ForClients(m Material, have Pair, names []string, now time.Time) (Pair, err
 		return have, nil
 	}
 	template := leaf(now)
-	template.Subject = pkix.Name{CommonName: "clients' port"}
+	template.Subject = pkix.Name{CommonName: clientsPort}
 	template.DNSNames = names
 	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	return issue(template, &authority)
+}
+
+// IsForClients reports whether ForClients has issued the pair.
+func (p Pair) IsForClients() bool {
+	both, err := p.parse()
+	return err == nil && both.cert.Subject.CommonName == clientsPort
 }
 
 // Check returns the certificate of a pair that somebody else has made, or what is wrong with

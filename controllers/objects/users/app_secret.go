@@ -60,9 +60,9 @@ func (k Keeper) ensureAppSecret(ctx context.Context, wasProvided bool) (appSecre
 	return app, nil
 }
 
-// writeAppSecret puts a password into NAME-app, also into its URI. Keys that others have added stay.
+// writeAppSecret puts a password into NAME-app, also into its URIs. Keys that others have added stay.
 func (k Keeper) writeAppSecret(ctx context.Context, have *corev1.Secret, password string) error {
-	want := desired.AppSecret(k.Cluster, password)
+	want := desired.AppSecret(k.Cluster, password, k.Authorities)
 	if have != nil && have.Data != nil {
 		all := maps.Clone(have.Data)
 		maps.Copy(all, want.Data)

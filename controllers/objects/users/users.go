@@ -46,6 +46,8 @@ type Keeper struct {
 	// Every is how often to look for new passwords. An instance asks for a look at once when a client gives it an
 	// unknown password, but less often after several such looks have found nothing.
 	Every time.Duration
+	// Authorities go into NAME-app, for clients that encrypt. While they are empty, that Secret keeps what it has.
+	Authorities []byte
 	// Views returns the newest views of the instances.
 	Views func() map[string]decide.View
 	// Store writes the cluster's status.
@@ -55,12 +57,13 @@ type Keeper struct {
 // Memory is what instances are told. It is read again when the time has come or
 // the spec has changed. The zero value knows no users.
 type Memory struct {
-	users      decide.Users
-	request    instance.UsersRequest // without the status on which it is decided
-	due        time.Time
-	lookups    uint64 // that instances had asked for by then
-	generation int64
-	set        string // that the cluster was a shard of
+	users       decide.Users
+	request     instance.UsersRequest // without the status on which it is decided
+	due         time.Time
+	lookups     uint64 // that instances had asked for by then
+	generation  int64
+	set         string // that the cluster was a shard of
+	authorities []byte // that were written to NAME-app
 	// own is the operator's own Secret with the valid passwords, as it was read at ownRead; nil when it has to be read.
 	own     *corev1.Secret
 	ownRead time.Time
@@ -98,7 +101,7 @@ func (k Keeper) lookupsAsked() uint64 {
 func (k Keeper) Ensure(ctx context.Context) error {
 	now, known, lookups := k.Now(), k.Memory, k.lookupsAsked()
 	routine := known.generation == k.Cluster.Generation && known.lookups == lookups && known.set == k.Cluster.ShardSet()
-	if routine && known.due.After(now) {
+	if routine && known.due.After(now) && bytes.Equal(known.authorities, k.Authorities) {
 		return nil
 	}
 	kept, keptRead, err := k.credentialsSecret(ctx, routine && k.AllWell())
@@ -165,6 +168,7 @@ func (k Keeper) Ensure(ctx context.Context) error {
 	}
 	users.Version = request.Version
 	*known = Memory{users: users, request: request, due: due, lookups: lookups, generation: k.Cluster.Generation, set: k.Cluster.ShardSet()}
+	known.authorities = k.Authorities
 	if routine && maps.EqualFunc(data, next.Data, bytes.Equal) {
 		known.own, known.ownRead = kept, keptRead
 	}

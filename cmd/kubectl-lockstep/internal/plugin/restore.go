@@ -14,15 +14,19 @@ import (
 
 const adviseURL = "if it is gone, give --from the URL of its spec.backup.destination"
 
+// flagAcceptPlaintext puts "plaintext: Accepted" into the spec that a verb writes.
+const flagAcceptPlaintext = "accept-plaintext"
+
 // restoreOptions are the flags of restore.
 type restoreOptions struct {
 	from, file, manifestPath string
 	manifest                 manifest // read from there
 	storeFlags
-	archive v1alpha1.ArchiveSource
-	target  v1alpha1.RecoverySpec
-	shards  int32
-	dryRun  bool
+	archive         v1alpha1.ArchiveSource
+	target          v1alpha1.RecoverySpec
+	shards          int32
+	dryRun          bool
+	acceptPlaintext bool
 }
 
 func (p *plugin) restoreCommand() *cobra.Command {
@@ -47,6 +51,7 @@ func (p *plugin) restoreCommand() *cobra.Command {
 	f.StringVar(&o.archive.History, "history", "", "the history's ID, or newest, if the archive has several")
 	f.Int32Var(&o.shards, "shards", 0, "restore a shard set, and scale it to this many shards")
 	o.addFlags(cmd)
+	f.BoolVar(&o.acceptPlaintext, flagAcceptPlaintext, false, "allow a store with an http:// endpoint outside Kubernetes")
 	f.BoolVar(&o.dryRun, "dry-run", false, "only print the manifest")
 	cmd.MarkFlagsOneRequired("from", "from-file")
 	cmd.MarkFlagsMutuallyExclusive("from", "from-file")
@@ -94,6 +99,7 @@ func (o restoreOptions) cluster(source *v1alpha1.LockstepCluster) (*v1alpha1.Loc
 		c.Spec = *source.Spec.DeepCopy()
 		c.Spec.Standby, c.Spec.FencedInstances, c.Spec.Hibernated, c.Spec.Paused = nil, nil, false, false
 		c.Spec.Services = v1alpha1.ServicesSpec{}
+		c.Spec.CarryOverPlaintext()
 		if used := source.Status.Memory.UsedBytes; c.Spec.Autoscaling != nil && used > 0 {
 			// The first pods and volumes then have the size to which the source has grown.
 			c.Annotations = map[string]string{v1alpha1.AnnotationExpectedData: fmt.Sprintf("%dMi", used>>20+1)}
@@ -123,9 +129,13 @@ func (o restoreOptions) recovery(source *v1alpha1.LockstepCluster, spec v1alpha1
 		if source.SlotFloor() != 0 && r.Until == "" && r.Backup == "" { // those may be from before an adoption
 			return nil, fmt.Errorf("%s is one shard, which cannot be restored alone: give --from its set %s", source.Name, source.ShardSet())
 		}
-		a.Source, a.StoreAccess, a.ClusterName, a.ID = b.Destination, b.StoreAccess, source.Name, cmp.Or(a.ID, archiveAt(source, r.Until))
+		a.Source, a.StoreAccess = b.Destination, b.CarriedAccess()
+		a.ClusterName, a.ID = source.Name, cmp.Or(a.ID, archiveAt(source, r.Until))
 	}
 	a.StoreAccess = o.over(a.StoreAccess)
+	if o.acceptPlaintext {
+		a.Plaintext = v1alpha1.PlaintextAccepted
+	}
 	return &r, nil
 }
 

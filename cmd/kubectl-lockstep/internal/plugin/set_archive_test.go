@@ -41,7 +41,7 @@ func TestVerbsOnTheArchivesOfASet(t *testing.T) {
 		"archives big": "list .* --from=s3://bucket --set=big\n",
 		"archives gone --set gone --from s3://b --image i":           "--from=s3://b --set=gone\n",
 		"search big --match k":                                       "--set=big --match=k --archive=set-uid",
-		"restore-keys big --match k --backup b":                      "(?s)Into big-0.*--set=big .*--into=redis://.*big-0-rw",
+		"restore-keys big --match k --backup b":                      "(?s)Into big-0.*--set=big .*--into=rediss://.*big-0-rw",
 		"restore-keys demo --set big --match k --backup b --image i": "--set=big --match=k --backup=b .*demo-rw",
 		"restore-keys big --match k --before-flush":                  "one shard only",
 		"restore new --from big --dry-run":                           `(?s)kind: LockstepShardSet.*spec:\s+shards: 2.*clusterName: big\s+id: set-uid`,

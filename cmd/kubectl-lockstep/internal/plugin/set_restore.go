@@ -70,6 +70,7 @@ func (o restoreOptions) shardSet(source *v1alpha1.LockstepShardSet) (*v1alpha1.L
 		set.Spec = *source.Spec.DeepCopy()
 		set.Spec.Announce, set.Spec.Paused = "", false
 		set.Spec.Template.Services, set.Spec.Template.Hibernated, set.Spec.Template.Paused = v1alpha1.ServicesSpec{}, false, false
+		set.Spec.Template.CarryOverPlaintext()
 	}
 	r, err := o.recovery(nil, set.Spec.Template)
 	if err != nil {
@@ -80,7 +81,8 @@ func (o restoreOptions) shardSet(source *v1alpha1.LockstepShardSet) (*v1alpha1.L
 		if b == nil {
 			return nil, fmt.Errorf("%s has no spec.template.backup, and so no archives", source.Name)
 		}
-		a.Source, a.StoreAccess, a.ClusterName, a.ID = b.Destination, o.over(b.StoreAccess), source.Name, cmp.Or(a.ID, setAt(source, r.Until))
+		a.Source, a.StoreAccess = b.Destination, o.over(b.CarriedAccess())
+		a.ClusterName, a.ID = source.Name, cmp.Or(a.ID, setAt(source, r.Until))
 	}
 	set.Spec.Adopt, set.Spec.Shards, set.Spec.Template.Bootstrap = "", cmp.Or(o.shards, set.Spec.Shards), &v1alpha1.BootstrapSpec{Recovery: r}
 	return set, nil

@@ -55,6 +55,7 @@ func secretKey(name, key string) *corev1.SecretKeySelector {
 func (p *plugin) demoteCommand() *cobra.Command {
 	var source v1alpha1.OriginSpec
 	var password, ca string
+	var acceptPlaintext bool
 	cmd := p.verb("demote NAME", "Stop a cluster's writes, and make it the standby of another", p.onCluster(func(ctx context.Context, c *v1alpha1.LockstepCluster, _ []string) error {
 		if set := c.ShardSet(); set != "" {
 			return fmt.Errorf("%s is a shard of %s, and shards cannot be standbys", c.Name, set)
@@ -68,12 +69,17 @@ func (p *plugin) demoteCommand() *cobra.Command {
 			}
 			source = c.Spec.Standby.OriginSpec
 		}
+		if acceptPlaintext {
+			source.Plaintext = v1alpha1.PlaintextAccepted
+		}
 		return p.demote(ctx, c, source)
-	}), "demote east --host west.example.com --password-secret west-app", "demote west   # a promoted standby follows its source again")
+	}), "demote east --host west.example.com --password-secret west-app --ca-secret west-app",
+		"demote west   # a promoted standby follows its source again")
 	cmd.Flags().StringVar(&source.Host, "host", "", "where the other cluster's service NAME-rw is reached")
 	cmd.Flags().Int32Var(&source.Port, "port", v1alpha1.DefaultOriginPort, "the port of that service")
 	cmd.Flags().StringVar(&password, "password-secret", "", "Secret with the other cluster's password, under the key password")
 	cmd.Flags().StringVar(&ca, "ca-secret", "", "Secret with the other cluster's CA, under the key ca.crt; turns TLS on")
+	cmd.Flags().BoolVar(&acceptPlaintext, flagAcceptPlaintext, false, "without --ca-secret: allow clear text to a host outside Kubernetes")
 	return p.action(cmd)
 }
 

@@ -4,12 +4,12 @@ kind: Pod
 metadata:
   annotations:
     kubectl.kubernetes.io/default-container: server
-    lockstep.dev/config-hash: 6457a1ea6b
+    lockstep.dev/config-hash: 4a7a2ee3fa
     lockstep.dev/generation: "0"
     lockstep.dev/inherited-annotations: prometheus.io/path,prometheus.io/port,prometheus.io/scrape
     lockstep.dev/resources: 810684b81d-9bb7e74778
-    lockstep.dev/revision: b6ee7969a0
-    lockstep.dev/shape: ba7d622e3b
+    lockstep.dev/revision: 8327a4f1b9
+    lockstep.dev/shape: 899ae2bdb1
     prometheus.io/path: /metrics
     prometheus.io/port: "8080"
     prometheus.io/scrape: "true"
@@ -105,6 +105,9 @@ spec:
     - mountPath: /etc/lockstep-tls
       name: tls
       readOnly: true
+    - mountPath: /etc/lockstep-client-tls
+      name: client-tls
+      readOnly: true
     workingDir: /data
   enableServiceLinks: false
   hostname: sessions-1
@@ -133,19 +136,28 @@ spec:
       sizeLimit: 6208Mi
     name: data
   - configMap:
-      name: sessions-instances-6457a1ea6b
+      name: sessions-instances-4a7a2ee3fa
     name: config
   - name: tls
     secret:
       defaultMode: 288
       secretName: sessions-server-tls
+  - name: client-tls
+    secret:
+      defaultMode: 288
+      secretName: sessions-client-cert
 status: {}
 ---
 apiVersion: v1
 data:
   lockstep.conf: |
     # Written by the Lockstep operator from the LockstepCluster's spec.
-    port 6379
+    port 0
+    tls-port 6379
+    tls-cert-file /etc/lockstep-client-tls/tls.crt
+    tls-key-file /etc/lockstep-client-tls/tls.key
+    tls-auth-clients no
+    lockstep-tls-plaintext yes
     protected-mode no
     dir /data
     repl-backlog-size 67108864
@@ -172,7 +184,7 @@ metadata:
     app.kubernetes.io/managed-by: lockstep-operator
     app.kubernetes.io/name: lockstep
     lockstep.dev/cluster: sessions
-  name: sessions-instances-6457a1ea6b
+  name: sessions-instances-4a7a2ee3fa
   namespace: default
   ownerReferences:
   - apiVersion: lockstep.dev/v1alpha1
@@ -400,9 +412,11 @@ status:
 ---
 apiVersion: v1
 data:
+  ca.crt: dGhlIENB
   host: c2Vzc2lvbnMtcncuZGVmYXVsdC5zdmM=
   password: ZHJhd24tYnktdGhlLW9wZXJhdG9y
   port: NjM3OQ==
+  tls-uri: cmVkaXNzOi8vZGVmYXVsdDpkcmF3bi1ieS10aGUtb3BlcmF0b3JAc2Vzc2lvbnMtcncuZGVmYXVsdC5zdmM6NjM3OQ==
   uri: cmVkaXM6Ly9kZWZhdWx0OmRyYXduLWJ5LXRoZS1vcGVyYXRvckBzZXNzaW9ucy1ydy5kZWZhdWx0LnN2Yzo2Mzc5
   username: ZGVmYXVsdA==
 kind: Secret

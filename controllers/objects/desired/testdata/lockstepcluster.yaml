@@ -5,12 +5,12 @@ metadata:
   annotations:
     cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
     kubectl.kubernetes.io/default-container: server
-    lockstep.dev/config-hash: a9bda92243
+    lockstep.dev/config-hash: 4e7f5cf10d
     lockstep.dev/generation: "0"
     lockstep.dev/inherited-annotations: cluster-autoscaler.kubernetes.io/safe-to-evict,prometheus.io/path,prometheus.io/port,prometheus.io/scrape
     lockstep.dev/resources: 9f0b9145ff-a84613c8ae
-    lockstep.dev/revision: 74d0947dec
-    lockstep.dev/shape: 1e8b2b201a
+    lockstep.dev/revision: 990cbab0fa
+    lockstep.dev/shape: fd31ae4398
     prometheus.io/path: /metrics
     prometheus.io/port: "8080"
     prometheus.io/scrape: "true"
@@ -104,6 +104,9 @@ spec:
     - mountPath: /etc/lockstep-tls
       name: tls
       readOnly: true
+    - mountPath: /etc/lockstep-client-tls
+      name: client-tls
+      readOnly: true
     workingDir: /data
   enableServiceLinks: false
   hostname: demo-1
@@ -132,12 +135,16 @@ spec:
     persistentVolumeClaim:
       claimName: demo-1-data
   - configMap:
-      name: demo-instances-a9bda92243
+      name: demo-instances-4e7f5cf10d
     name: config
   - name: tls
     secret:
       defaultMode: 288
       secretName: demo-server-tls
+  - name: client-tls
+    secret:
+      defaultMode: 288
+      secretName: demo-client-cert
 status: {}
 ---
 apiVersion: v1
@@ -166,7 +173,12 @@ apiVersion: v1
 data:
   lockstep.conf: |
     # Written by the Lockstep operator from the LockstepCluster's spec.
-    port 6379
+    port 0
+    tls-port 6379
+    tls-cert-file /etc/lockstep-client-tls/tls.crt
+    tls-key-file /etc/lockstep-client-tls/tls.key
+    tls-auth-clients no
+    lockstep-tls-plaintext yes
     protected-mode no
     dir /data
     repl-backlog-size 67108864
@@ -191,7 +203,7 @@ metadata:
     app.kubernetes.io/managed-by: lockstep-operator
     app.kubernetes.io/name: lockstep
     lockstep.dev/cluster: demo
-  name: demo-instances-a9bda92243
+  name: demo-instances-4e7f5cf10d
   namespace: default
   ownerReferences:
   - apiVersion: lockstep.dev/v1alpha1
@@ -419,9 +431,11 @@ status:
 ---
 apiVersion: v1
 data:
+  ca.crt: dGhlIENB
   host: ZGVtby1ydy5kZWZhdWx0LnN2Yw==
   password: ZHJhd24tYnktdGhlLW9wZXJhdG9y
   port: NjM3OQ==
+  tls-uri: cmVkaXNzOi8vZGVmYXVsdDpkcmF3bi1ieS10aGUtb3BlcmF0b3JAZGVtby1ydy5kZWZhdWx0LnN2Yzo2Mzc5
   uri: cmVkaXM6Ly9kZWZhdWx0OmRyYXduLWJ5LXRoZS1vcGVyYXRvckBkZW1vLXJ3LmRlZmF1bHQuc3ZjOjYzNzk=
   username: ZGVmYXVsdA==
 kind: Secret

@@ -473,9 +473,11 @@ status:
 ---
 apiVersion: v1
 data:
+  ca.crt: dGhlIENB
   host: b3JkZXJzLXJ3LmRlZmF1bHQuc3Zj
   password: ZHJhd24tYnktdGhlLW9wZXJhdG9y
   port: NjM3OQ==
+  tls-uri: cmVkaXNzOi8vZGVmYXVsdDpkcmF3bi1ieS10aGUtb3BlcmF0b3JAb3JkZXJzLXJ3LmRlZmF1bHQuc3ZjOjYzNzk=
   uri: cmVkaXNzOi8vZGVmYXVsdDpkcmF3bi1ieS10aGUtb3BlcmF0b3JAb3JkZXJzLXJ3LmRlZmF1bHQuc3ZjOjYzNzk=
   username: ZGVmYXVsdA==
 kind: Secret

@@ -430,9 +430,11 @@ status:
 ---
 apiVersion: v1
 data:
+  ca.crt: dGhlIENB
   host: c2Vzc2lvbnMtcncuZGVmYXVsdC5zdmM=
   password: ZHJhd24tYnktdGhlLW9wZXJhdG9y
   port: NjM3OQ==
+  tls-uri: cmVkaXNzOi8vZGVmYXVsdDpkcmF3bi1ieS10aGUtb3BlcmF0b3JAc2Vzc2lvbnMtcncuZGVmYXVsdC5zdmM6NjM3OQ==
   uri: cmVkaXNzOi8vZGVmYXVsdDpkcmF3bi1ieS10aGUtb3BlcmF0b3JAc2Vzc2lvbnMtcncuZGVmYXVsdC5zdmM6NjM3OQ==
   username: ZGVmYXVsdA==
 kind: Secret
