@@ -182,7 +182,7 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 	st := &instance.Status{
 		BootID: s.runID, Name: s.config.InstanceName, Cluster: s.config.Cluster, Version: Version(),
 	}
-	st.Stopping, st.Flush = s.stopping != nil, s.lastFlush
+	st.Stopping, st.Hurries, st.Flush = s.stopping != nil, s.stopping != nil && s.stopping.hurries, s.lastFlush
 	st.TLS = s.tls.port != 0
 	s.core.Describe(st, now)
 	tail := s.receiver.Tail()

@@ -26,15 +26,17 @@ type stopping struct {
 	step     stopStep
 	deadline time.Duration // of the step, on the server's clock; 0: it has none
 	waiters  []*conn       // clients that sent SHUTDOWN, and wait for the end
+	hurries  bool          // the node may be shutting down: see shutdown_node.go
 
 	// These two are for the primary of a cluster, while it waits for its successor.
 	tookWrites  time.Duration // when it could last accept writes
 	succeededAt time.Duration // when another instance was seen to take over; 0: not yet
 
-	readersUntil time.Duration // a replica serves up to this moment; 0: it does not wait for its readers
-	lastCopy     lastCopy
-	standstill   standstill
-	headway      headway
+	readersUntil  time.Duration // a replica serves up to this moment; 0: it does not wait for its readers
+	lastCopy      lastCopy
+	lastCopyLasts time.Duration // as of the last guardLastCopy
+	standstill    standstill
+	headway       headway
 }
 
 // stopStep is how far a shutdown has come. The steps follow each other in this order, and a
@@ -63,13 +65,13 @@ func (s *Server) shutdown(o shutdownOptions) error {
 		if o.save || o.noSave {
 			st.save, st.noSave = o.save, o.noSave
 		}
-		if !o.hurries(st.step) && s.scripts.run == nil {
+		if !o.endsWait(st.step) && s.scripts.run == nil {
 			return nil // the caller waits as well
 		}
 		return s.finishShutdown()
 	}
 	s.log.Warningf("User requested shutdown (%s)...", o.reason)
-	s.stopping = &stopping{shutdownOptions: o, began: s.clock.Elapsed()}
+	s.stopping = &stopping{shutdownOptions: o, began: s.clock.Elapsed(), hurries: s.managed.machine != nil && o.signal == "SIGTERM"}
 	s.core.SetStopping(true)
 	s.process.TellStopping()
 	s.statusChanged()
@@ -81,10 +83,10 @@ func (s *Server) shutdown(o shutdownOptions) error {
 	return s.awaitReplicas()
 }
 
-// hurries reports whether another request ends the current wait of a shutdown. A second signal
+// endsWait reports whether another request ends the current wait of a shutdown. A second signal
 // does. The exception is SIGTERM while the server waits for a successor: a supervisor that
 // repeats the signal must not turn a change of primary into an outage.
-func (o shutdownOptions) hurries(step stopStep) bool {
+func (o shutdownOptions) endsWait(step stopStep) bool {
 	switch step {
 	case stopSaves:
 		return false // the server waits for nothing any more
@@ -122,6 +124,14 @@ func (s *Server) shutdownCron() {
 	now := s.clock.Elapsed()
 	st.standstill.observe(s.repl.Replicas(), s.repl.Behind(), now)
 	// Nobody is here to take an error: cancelShutdown has told those who wait.
+	if hasVolume := s.managed.lastCopyFor == 0; hasVolume && st.mustFreeVolume(now) {
+		s.proxy.Stop()
+		if !s.proxy.Active() || !st.mayAwaitProxy(now) {
+			s.log.Noticef("Waiting no longer: the node may be shutting down, and has to unmount the volume first.")
+			_ = s.finishShutdown()
+		}
+		return
+	}
 	switch st.step {
 	case stopAwaitsSuccessor:
 		if !s.mayBeSucceeded() {

@@ -121,6 +121,9 @@ type Status struct {
 	// instance has taken over, for a limited time. An instance that stops cannot take
 	// over.
 	Stopping bool `json:"stopping,omitempty"`
+	// Hurries: it has got SIGTERM and no DeletionRequest, so it exits within the seconds that a node's shutdown leaves. A primary
+	// acknowledges no write meanwhile that no replica has.
+	Hurries bool `json:"hurries,omitempty"`
 
 	History History `json:"history"`
 	// Offset is the replication offset: bytes of stream that a primary has

@@ -80,6 +80,16 @@ func leaving(m Member) bool {
 	return m.Pod.Deleting || m.View.Status != nil && m.View.Status.Stopping
 }
 
+// nodeShutdownGrace is what a server that hurries expects to be left.
+const nodeShutdownGrace = 15 * time.Second
+
+// HurriesNeedlessly reports whether a server takes the deletion of its pod for the shutdown of its node. The kubelet of a node that
+// does shut down reports it as not ready.
+func HurriesNeedlessly(m Member) bool {
+	hasMoreTime := m.Pod.Deleting && m.Pod.GracePeriod > nodeShutdownGrace && !m.Pod.NodeLost
+	return hasMoreTime && m.View.Open() && m.View.Status.Hurries
+}
+
 // whyLeaving names why an instance was told to end, as far as its pod shows it.
 func whyLeaving(pod Pod) v1alpha1.FailoverReason {
 	switch {

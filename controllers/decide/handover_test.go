@@ -230,3 +230,25 @@ func TestAHandoverThatEndsAfterItsRequestKeepsItsTarget(t *testing.T) {
 		t.Errorf("got %s with the target %q, want an election of demo-3", step.Kind, step.Target)
 	}
 }
+
+func TestOnlyAServerWhosePodHasItsGracePeriodIsToldNotToHurry(t *testing.T) {
+	for name, tt := range map[string]struct {
+		pod  Pod
+		want bool
+	}{
+		"the pod is deleted":            {Pod{Deleting: true, GracePeriod: time.Minute}, true},
+		"SIGTERM without a deletion":    {Pod{GracePeriod: time.Minute}, false},
+		"a short grace period":          {Pod{Deleting: true, GracePeriod: 5 * time.Second}, false},
+		"its node shuts down meanwhile": {Pod{Deleting: true, GracePeriod: time.Minute, NodeLost: true}, false},
+	} {
+		m := follower(2)
+		m.Pod = tt.pod
+		if HurriesNeedlessly(m) {
+			t.Errorf("%s: a server that does not hurry is told, and may not know the request", name)
+		}
+		m.View.Status.Hurries = true
+		if got := HurriesNeedlessly(m); got != tt.want {
+			t.Errorf("%s: %v, want %v", name, got, tt.want)
+		}
+	}
+}

@@ -41,6 +41,13 @@ func (m *member) stopping() *instance.Status {
 	return m.until("it says that it is being stopped", func(st *instance.Status) bool { return st.Stopping })
 }
 
+// deletePod sends SIGTERM, and explains it as the operator does.
+func (m *member) deletePod() {
+	m.t.Helper()
+	m.Signal(m.t, syscall.SIGTERM)
+	m.must(m.api.Deletion(m.ctx(), instance.DeletionRequest{BootID: m.stopping().BootID}))
+}
+
 func (m *member) awaitEnd() string {
 	m.t.Helper()
 	select {
@@ -58,8 +65,7 @@ func TestAPrimaryThatIsToldToEndServesUntilItHasHandedOver(t *testing.T) {
 	old, next := leavingPair(t, c)
 	written := beginWriting(old.Client(t))
 	written.more(t, "the client is busy", 100)
-	old.Signal(t, syscall.SIGTERM)
-	old.stopping()
+	old.deletePod()
 	written.more(t, "it is served after the signal", 100)
 	old.Signal(t, syscall.SIGTERM)
 	written.more(t, "it is served after the second signal", 100)
@@ -88,7 +94,7 @@ func TestAPrimaryThatEndsHoldsNoWriterForAReplicaThatStandsStill(t *testing.T) {
 	next.Signal(t, syscall.SIGSTOP)
 	t.Cleanup(next.Kill)
 	writer.Must("OK", "SET", "key", "only here")
-	old.Signal(t, syscall.SIGTERM)
+	old.deletePod()
 	log := old.awaitEnd()
 	if !strings.Contains(log, "0 of 1 replicas are in sync") {
 		t.Skip("not applicable: the replica has acknowledged the write before it was stopped")
@@ -119,7 +125,7 @@ func TestAPrimaryThatEndsBlocksWritesOnlyForAReplicaThatCanCatchUp(t *testing.T)
 				_, _ = random.Read(value) // never fails
 				writer.Must("OK", "SET", "key", string(value))
 			}
-			old.Signal(t, syscall.SIGTERM)
+			old.deletePod()
 			log := old.awaitEnd()
 			blocked, caughtUp := strings.Contains(log, "Waiting for replicas"), strings.Contains(log, "1 of 1 replicas are in sync")
 			if blocks && !blocked && !caughtUp {
@@ -276,8 +282,7 @@ func TestAPrimaryThatJustGotItsRoleBackWaitsForASuccessor(t *testing.T) {
 	other.replicaOnline()
 	changePrimaryIn(3, other, one)
 	one.replicaOnline()
-	one.Signal(t, syscall.SIGTERM)
-	one.stopping()
+	one.deletePod()
 	client := one.Client(t)
 	for range 5 { // it decides anew with each status
 		one.newStatus()

@@ -17,6 +17,7 @@ const originReadInterval = 10 * time.Second
 // Command carries out the parts of the last decision that do not change the primary: whom the replicas follow,
 // the origin's settings, the voters and the lease's terms. Command also runs the consistency checks.
 func (d Driver) Command() error {
+	d.announceDeletions()
 	// A finding on the volume makes an instance save its old data before a full resync. An instance that does not know of
 	// its finding might discard that data, so the full resync waits until the finding is recorded.
 	unrecorded := d.recordFindings()
@@ -24,6 +25,19 @@ func (d Driver) Command() error {
 		return order.Full && slices.Contains(unrecorded, order.Name)
 	}))
 	return errors.Join(d.syncOrigin(), d.updateQuorum(), d.runConsistencyChecks())
+}
+
+// announceDeletions tells the servers of deleted pods that they have their grace periods. A failure is only reported: the next
+// reconcile retries, and a server that is never told merely exits sooner.
+func (d Driver) announceDeletions() {
+	for _, m := range d.Obs.Members {
+		if !decide.HurriesNeedlessly(m) {
+			continue
+		}
+		if _, err := d.send(m.Name, instance.DeletionRequest{BootID: m.View.Status.BootID}, RequestTimeout); err != nil {
+			d.Host.Failed("tell "+m.Name+" that its pod is deleted", err)
+		}
+	}
 }
 
 // sendFollowOrders tells instances, in parallel, to replicate from the primary. An accepted order is recorded in the

@@ -128,6 +128,15 @@ func (x *Proxy) extend(latest time.Duration) {
 	}
 }
 
+// Stop brings the end forward to now.
+func (x *Proxy) Stop() {
+	if x.Accepts() {
+		x.until = x.host.Elapsed()
+		x.latest = x.until
+		x.extend(x.latest)
+	}
+}
+
 // Retarget is called when the role has moved on, so that the first successor would refuse clients.
 func (x *Proxy) Retarget(to link.Target) { x.to = to }
 

@@ -122,6 +122,7 @@ func (a *API) paths() http.Handler {
 	mux.HandleFunc(instance.PathTerms, only(http.MethodPost, accept(a, terms)))
 	mux.HandleFunc(instance.PathHandover, only(http.MethodPost, accept(a, handover)))
 	mux.HandleFunc(instance.PathCutover, only(http.MethodPost, accept(a, cutover)))
+	mux.HandleFunc(instance.PathDeletion, only(http.MethodPost, accept(a, kind[instance.DeletionRequest]{})))
 	mux.HandleFunc(instance.PathUsers, only(http.MethodPost, accept(a, users)))
 	mux.HandleFunc(instance.PathConfig, only(http.MethodPost, accept(a, configure)))
 	mux.HandleFunc(instance.PathSlotMap, only(http.MethodPost, accept(a, kind[instance.SlotMapRequest]{maxBytes: instance.MaxSlotMapBytes})))
