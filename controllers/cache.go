@@ -56,19 +56,15 @@ func addIndexes(ctx context.Context, caches client.FieldIndexer) error {
 	return nil
 }
 
-// withoutDetails keeps of a node its zone, its size, and whether it is ready and takes pods. The list of the images on it alone has tens of
+// withoutDetails keeps of a node its labels, its size, and whether it is ready and takes pods. The list of the images on it alone has tens of
 // kilobytes.
 func withoutDetails(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
 	if !ok {
 		return object, nil // the last known state of a deleted one
 	}
-	var zone map[string]string
-	if name := node.Labels[corev1.LabelTopologyZone]; name != "" {
-		zone = map[string]string{corev1.LabelTopologyZone: name}
-	}
 	return &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion, Labels: zone},
+		ObjectMeta: metav1.ObjectMeta{Name: node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion, Labels: node.Labels},
 		Spec:       corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints},
 		Status:     corev1.NodeStatus{Conditions: node.Status.Conditions, Allocatable: node.Status.Allocatable},
 	}, nil

@@ -8,6 +8,7 @@
 //	                the primary and takes it, until none is left. Then it sends the other orders
 //	spec.go         the parts of the spec that only the operator can check
 //	objects.go      the ConfigMap, Services and other objects that pods need
+//	vacancies.go    the nodes to which a replica could move
 //	size.go         stores the cluster's size before pods and claims get it
 //	settings.go     tells the instances their users and their configuration
 //	origin.go       the external server that a cluster migrates from, or stands by for

@@ -110,7 +110,8 @@ func (h host) Observe() (decide.Observation, error) {
 	h.objects, h.Pods = objects, objects.pods
 	obs.Self.Ending, obs.RoutingDelay = h.schedule.Draining(), h.RoutingDelay
 	obs.Certificates, obs.Users, obs.Unrouted = h.memory.certificates.Shown(), h.memory.users.Users(), h.memory.routes.Unrouted()
-	return obs, nil
+	obs.Vacancies, err = surveyOf(h.pass).vacancies(h.ctx, obs)
+	return obs, err
 }
 
 func (h host) Store(next *v1alpha1.LockstepCluster) error { return h.status().Store(h.ctx, next) }

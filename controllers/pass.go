@@ -167,7 +167,7 @@ func (p *pass) keepUp(ctx context.Context) error {
 		p.spreadConfig(ctx)
 		return errors.Join(ensured, p.answerRequests(ctx), p.pods().LabelRoles(ctx))
 	}
-	ensured = errors.Join(ensured, p.updateInPlace(ctx))
+	ensured = errors.Join(ensured, p.updateInPlace(ctx), surveyOf(p).learnReaches(ctx, func() { p.trigger(p.Key) }))
 	p.spreadConfig(ctx)
 	return errors.Join(ensured, p.pods().Create(ctx), p.driver(ctx).DeletePod(), p.answerRequests(ctx), p.pods().LabelRoles(ctx), p.pods().NotePresentSpec(ctx))
 }

@@ -108,6 +108,7 @@ type memory struct {
 	users        users.Memory
 	certificates certificates.Memory
 	applied      owned.Applied
+	reaches      pods.Reaches
 
 	// dialed: this operator has tried to reach each instance: see stillDialing.
 	dialed   bool
@@ -347,7 +348,7 @@ func (r *Reconciler) remember(c *v1alpha1.LockstepCluster) *memory {
 	key := client.ObjectKeyFromObject(c)
 	m := r.memory[key]
 	if m == nil || m.uid != c.UID {
-		m = &memory{uid: c.UID, applied: owned.Applied{}, seen: map[string]seenMember{}}
+		m = &memory{uid: c.UID, applied: owned.Applied{}, reaches: pods.Reaches{}, seen: map[string]seenMember{}}
 		r.memory[key] = m
 	}
 	return m

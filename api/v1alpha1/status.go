@@ -103,6 +103,11 @@ type LockstepClusterStatus struct {
 	// +optional
 	EvictionsBlocked bool `json:"evictionsBlocked,omitempty"`
 
+	// spreading is the last attempt to move a replica away from a node or zone that has too many instances. It keeps the operator
+	// from repeating a move that did not help. Absent once the instances are better spread. Operator state.
+	// +optional
+	Spreading *Spreading `json:"spreading,omitempty"`
+
 	// leaseMillis is the longest lease that the primary can have, in milliseconds. The
 	// primary learns of a longer one after it is stored here, of a shorter one before. So an
 	// operator that cannot reach the primary knows how long to wait, whatever has become of the

@@ -236,26 +236,10 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 				"give them more bandwidth or CPU, or write less", rp.status.Primary, strings.Join(lagging, ", "))
 	}
 	follow := fmt.Sprintf("%d of %d replicas are connected to %s", replicas, replicas, rp.status.Primary)
-	if shared := redundancyOf(rp.facts).tooManyBeside(rp.primary, nodeOf); shared != nil {
-		return condition(kind, true, v1alpha1.ReasonReplicasShareNode, "%s, but the primary shares the node %s with %s: if that node is lost, too few instances are left for an automatic failover; "+
-			"give each instance a node of its own, or switch over to an instance on another node", follow, rp.primary.Pod.Node,
-			strings.Join(shared, ", "))
-	}
-	if zone, names := rp.crowdedZone(); names != nil {
-		return condition(kind, true, v1alpha1.ReasonReplicasShareZone, "%s, but %s are in the zone %s: if that zone is lost while it has the primary, too few instances are left for an automatic failover; "+
-			"spread the instances over three zones with spec.scheduling.topologySpreadConstraints, and move a replica with the annotation %s", follow, strings.Join(names, ", "), zone, v1alpha1.AnnotationResync)
+	if reason, words := rp.crowding(); reason != "" {
+		return condition(kind, true, reason, "%s, but %s", follow, words)
 	}
 	return condition(kind, true, v1alpha1.ReasonAllReplicasConnected, "%s", follow)
-}
-
-// crowdedZone returns a zone with too many voters, and their names. Any of them may be the primary one day.
-func (rp report) crowdedZone() (zone string, names []string) {
-	for _, m := range rp.obs.Members {
-		if others := redundancyOf(rp.facts).tooManyBeside(m, func(p Pod) string { return p.Zone }); m.Voter && others != nil {
-			return m.Pod.Zone, append([]string{m.Name}, others...)
-		}
-	}
-	return "", nil
 }
 
 func (rp report) backlogSufficient() metav1.Condition {

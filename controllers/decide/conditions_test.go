@@ -198,9 +198,9 @@ func TestAClusterThatWaitsForItsUpdateSaysForWhom(t *testing.T) {
 func TestANodeWhoseLossPreventsAFailoverIsNamed(t *testing.T) {
 	for nodes, want := range map[string]string{
 		"a b c": "",
-		"a b b": "", // the primary goes on by the operator's grant
-		"a b a": "shares the node a with demo-3",
-		"a a a": "shares the node a with demo-2, demo-3",
+		"a b b": "demo-2, demo-3 are on the node b",
+		"a b a": "demo-1, demo-3 are on the node a",
+		"a a a": "demo-1, demo-2, demo-3 are on the node a",
 	} {
 		c, obs := wellCluster()
 		for i, node := range strings.Fields(nodes) {

@@ -105,6 +105,7 @@ const (
 	DeleteRestore   DeletionReason = "Restore"  // it is empty, and is to restore the archive or to stop trying
 	DeleteShutDown  DeletionReason = "ShutDown" // its file system has shut down, and a new pod mounts the volume again
 	DeleteRebuilt   DeletionReason = "Rebuilt"  // its volume claim goes with it
+	DeleteCrowded   DeletionReason = "Crowded"  // too many instances share its node or zone, and a better node is vacant
 )
 
 // Answer ends a switchover or a cutover that the user asked for.

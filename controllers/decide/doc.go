@@ -68,6 +68,7 @@
 //	auto.go             how mode Auto chooses that number
 //	rollout.go          which pod is replaced next; stop.go: fences and hibernation
 //	repairs.go          which pod is replaced for a new mount, or to skip the kubelet's back-off
+//	spread.go           which replica moves away from a node or zone that has too many instances
 //	rebuild.go          which replica loses its volume
 //	backlog.go          how large the backlog has to be; size.go: what package sizing has decided
 //
@@ -81,7 +82,7 @@
 //	report.go           the type
 //	status.go           each instance; conditions.go: the cluster; phase.go: all conditions in one word
 //	stalled.go          what a person has to mend; stray_shard.go: a shard's data outside its set
-//	report_*.go         mode Quorum, losses, lag, drains, disks, migrations and standbys, restores, and the answers to requests
+//	report_*.go         mode Quorum, losses, lag, drains, crowded nodes, disks, migrations and standbys, restores, and the answers to requests
 //	access.go           passwords; certificates.go: certificates; config.go: directives and memory
 //	databases.go        the directive databases, which must leave out no database with keys
 package decide

@@ -163,7 +163,10 @@ func (uk upkeep) nextPodToGo() *PodDeletion {
 	if next := uk.nextToRebuild(); next != nil {
 		return next
 	}
-	return uk.nextOutdated()
+	if next := uk.nextOutdated(); next != nil {
+		return next
+	}
+	return uk.nextToSpread()
 }
 
 // successorFails reports whether an instance would get another kind of pod than it has, and one that does not start

@@ -49,6 +49,15 @@ type Observation struct {
 	// RoutingDelay is for how long a Service may still lead to an instance that it no longer lists; 0: the servers' default.
 	RoutingDelay time.Duration
 	Size         Size
+	// Vacancies are the nodes that would take a new pod of each replica that CrowdedReplicas names; nil when nobody has looked.
+	Vacancies map[string][]Vacancy
+}
+
+// Vacancy is a node that is ready, and that a pod's selectors and tolerations allow. Only the scheduler knows whether it has room.
+type Vacancy struct {
+	Node, Zone string
+	// BeyondVolume: the instance's volume cannot be attached there.
+	BeyondVolume bool
 }
 
 // PlannedMove is a planned change of primary.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // redundancy says which instances the cluster can spare now. One rule serves evictions, the rolling update and every other
@@ -31,11 +32,20 @@ func hasLivePod(m Member) bool { return m.Pod.State == PodRunning && !m.Pod.Dele
 // canSpare reports whether an instance may go now.
 func (rd redundancy) canSpare(goes Member) bool {
 	if !rd.facts.primaryActs() || rd.status.Failover != nil || leaving(rd.primary) {
-		return rd.size() == 1
+		return rd.size() == 1 || rd.isOfNoUse(goes)
 	}
 	isDown := !goes.heard() && rd.facts.listenedLongEnough(goes) && !rd.primaryHears(goes)
 	lacking, _ := rd.shortfall(goes)
 	return isDown || lacking == 0
+}
+
+// isOfNoUse reports whether no election can need an instance's data or vote: the cluster is new and has put nothing on the volume yet,
+// or the instance has been scaled away. Any other instance may have the last copy while there is no primary, even one that crashes.
+func (rd redundancy) isOfNoUse(m Member) bool {
+	if desired.BeforeFirstPrimary(rd.cluster) {
+		return m.Claim == ClaimNew || (m.Claim == ClaimEphemeral && !m.Pod.Inherited)
+	}
+	return !counts(m) && m.Name != rd.status.Primary && m.Name != rd.facts.oldPrimary().Name
 }
 
 // primaryHears reports whether a replica still acknowledges. Writes may depend on such a replica although the operator cannot reach it.

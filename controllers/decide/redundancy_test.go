@@ -268,3 +268,32 @@ func TestAnUpdateSaysThatThePrimaryOfAStandbyCannotThrottle(t *testing.T) {
 		t.Errorf("the condition is %+v", got)
 	}
 }
+
+func TestWithoutAPrimaryOnlyAnInstanceOfNoUseCanBeDrained(t *testing.T) {
+	isNew := func(claim ClaimState) func(setting) {
+		return func(s setting) {
+			s.Status = v1alpha1.LockstepClusterStatus{}
+			for i := range s.Members {
+				s.Members[i].Claim, s.Members[i].View, s.Members[i].Voter = claim, View{}, false
+			}
+		}
+	}
+	for name, tt := range map[string]struct {
+		change func(setting)
+		except string
+	}{
+		"a new cluster whose servers crash": {isNew(ClaimNew), "demo-3"},
+		"the same over old volumes":         {isNew(ClaimBound), ""},
+		"a replica that crashes":            {func(s setting) { lost(&s.Observation); s.Members[2].View = View{} }, ""},
+		"one that is scaled away": {func(s setting) {
+			lost(&s.Observation)
+			s.Members[2].Wanted, s.Members[2].Voter = false, false
+		}, "demo-3"},
+	} {
+		s := settingWith(tt.change)
+		s.Members[2].Pod.NodeCordoned = true
+		if got, want := AllowedEvictions(s.LockstepCluster, s.Observation, testNow), (Evictions{true, tt.except}); got != want {
+			t.Errorf("%s: %+v, want %+v", name, got, want)
+		}
+	}
+}

@@ -36,6 +36,9 @@ func (rp report) fillStatus(st *v1alpha1.LockstepClusterStatus, d Decision) {
 		st.StaleBelowOffset = staleToStore(st.StaleBelowOffset, rp.primary.View.Status.Recency)
 	}
 	st.EvictionsBlocked = redundancyOf(rp.facts).evictions().Blocked
+	if redundancyOf(rp.facts).mayForgetMove() {
+		st.Spreading = nil
+	}
 	st.Standby, st.Copies = rp.standbySeen(), 1
 	if rp.facts.keepsQuorum() {
 		st.Copies += st.SyncReplicas

@@ -17,6 +17,7 @@
 //	auto_test.go       mode Auto: its promises, and a second fault at each step between "with replicas" and "alone"
 //	bound_test.go      durability.maxLoss, and stale replicas. slow_test.go: links and replicas that lag
 //	drains_test.go     planned moves while replicas lag. ways_out_test.go: instances stay away, and a person follows the advice
+//	node_pools_test.go what clouds do to nodes. spread_test.go: replicas that a drain has left on one node
 //	shortcut_test.go   a replica returns over a slow link, and takes a full resync because that is quicker
 //	availability_test.go       lasting faults, against the oracle. availability_table_test.go: all of them. lasting_test.go: each one
 //	kubelet_test.go    its default back-off. news_test.go: when servers report. sequels_test.go: one fault after another

@@ -2,11 +2,14 @@ package sim
 
 import (
 	"flag"
-	"slices"
 	"testing"
 	"time"
 
+	policyv1 "k8s.io/api/policy/v1"
+
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // The primary is to move while all replicas lag, twice in a row. No acknowledged write is lost, and the move ends as soon as a
@@ -26,15 +29,28 @@ func (w *world) evictWhenAllowed(s *server) {
 	s.deletePod()
 }
 
-// mayEvict is the eviction API, which counts the pods that Kubernetes calls ready. Those on a node that has just died are among them.
+// mayEvict is the eviction API with the disruption controller, for the budget that the operator has written.
 func (w *world) mayEvict(goes *server) bool {
-	if w.budget.Blocked {
-		return w.budget.Except == goes.name
+	isSelected := func(s *server) bool { return s.hasPod && s.name != w.budget.Except }
+	if !isSelected(goes) || goes.deleting || goes.podFacts(w.api.cluster).State == decide.PodPending {
+		return true
 	}
-	return !slices.ContainsFunc(w.servers[:w.api.cluster.Spec.Instances], func(s *server) bool {
-		isReady := s.nodeDown || s == w.clients.primary || s.linked()
-		return s != goes && (!s.hasPod || s.deleting || !isReady)
-	})
+	judged := *w.api.cluster
+	judged.Status.EvictionsBlocked = w.budget.Blocked
+	budget, healthy := desired.DisruptionBudget(&judged).Spec, 0
+	for _, s := range w.servers {
+		if isSelected(s) && !s.deleting && s.podIsReady() {
+			healthy++
+		}
+	}
+	needed := budget.MinAvailable.IntValue()
+	isLetGo := *budget.UnhealthyPodEvictionPolicy == policyv1.AlwaysAllow || (healthy >= needed && needed > 0)
+	return healthy > needed || (!goes.podIsReady() && isLetGo)
+}
+
+// podIsReady is what Kubernetes says. That includes a pod on a node that has just died.
+func (s *server) podIsReady() bool {
+	return s.nodeDown || (!s.failsProbes && (s == s.world.clients.primary || s.linked()))
 }
 
 // checkEviction fails if the instances that stay lack a primary, or a replica that writes or a failover need.

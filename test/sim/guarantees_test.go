@@ -60,6 +60,9 @@ var plantedFaults = []plantedFault{
 	{"G9", "no-turns", "only the first of two cordoned replicas may be evicted", drainBesideCordon, 3},
 	{"G9", "any-other-node", "the primary also moves from one cordoned node to another", upgradedPool, 1},
 	{"G9", "crowd-ignored", "the primary stays on a node with a majority", sharedNode, 1},
+	{"G9", "unready-evicted", "the budget lets any pod go that is not ready", drainOfUnreadyPods, 1},
+	{"G9", "moved-again", "a replica's move that did not help is repeated", spreadAgain, 1},
+	{"G9", "moved-at-any-time", "a replica moves while another instance is away", spreadAgain, 1},
 	{"G9", "last-copy-untold", "a primary without a volume is not told so", deletedWithoutVolume, 1},
 	{"G10", "outsider-told", "an instance with foreign data is sent requests that name the epoch", foreignVolume, 1},
 	{"G10", "unheard-fenced", "a new pod is fenced before it has said what its volume holds", foreignVolume, 177},
@@ -217,6 +220,15 @@ var faultPlantings = map[string][][2]string{
 	"controllers/decide/redundancy.go": {
 		{`case !blocked`, `$ || planted("budget-counts-pods")`},
 		{`case len(mayBeDrained) > 0`, `$ && !planted("no-turns")`},
+	},
+	"controllers/objects/desired/disruption.go": {
+		{`if stay.IntVal == 0`, `$ || planted("unready-evicted")`},
+	},
+	"controllers/decide/spread.go": {
+		{`if !rd.lastMoveFailed()`, `$ || planted("moved-again")`},
+		{`	if !rd.facts.allReady()`, `$ && !planted("moved-at-any-time")`},
+		{`(podChanges || m.Pod.NodeCordoned || m.Pod.NodeLost)`, `$ && !planted("moved-at-any-time")`},
+		{`rd.canSpare(m) && uk.othersSuffice(m)`, `($ || planted("moved-at-any-time"))`},
 	},
 	"controllers/decide/placement.go": {
 		{`if lacking == 0 ||`, `$ planted("lag-holds-drain") ||`},

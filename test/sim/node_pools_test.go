@@ -110,6 +110,38 @@ func drainBesideCordon(seed uint64) *world {
 	return w
 }
 
+// drainOfUnreadyPods drains the node of a primary whose replicas have been cut off from it, and then that of a replica which
+// can be spared. Both fail their probes meanwhile.
+func drainOfUnreadyPods(seed uint64) *world {
+	w := newWorld(seed, mutation{outage: true, drains: true})
+	defer w.end()
+	w.smooth = true
+	w.api.scale(3)
+	w.mustSoon("begin", w.isWhole)
+	primary := w.clients.primary
+	for _, s := range w.wanted() {
+		w.cutPair(primary.name, s.name, 20*time.Second)
+	}
+	w.run(w.now + 12*time.Second)
+	primary.cordoned, primary.failsProbes = true, true
+	w.run(w.now + 2*time.Second)
+	if w.mayEvict(primary) {
+		w.fail("G9: the unready primary %s can be evicted with the only copy of its writes", primary.name)
+	}
+	primary.cordoned, primary.failsProbes = false, false
+	w.run(w.now + 6*time.Second)
+	w.recoverFromLag()
+
+	replica := w.someReplica()
+	pod := replica.pods
+	replica.failsProbes = true
+	w.evictWhenAllowed(replica)
+	if !w.comesWithin(30*time.Second, func() bool { return replica.pods != pod }) {
+		w.fail("G9: the drain of the unready %s does not end; the budget is %+v", replica.name, w.budget)
+	}
+	return w
+}
+
 // spotNotice dooms the nodes of the primary and of one replica, and nothing evicts their pods.
 func spotNotice(seed uint64) *world {
 	w := newPoolWorld(seed)
@@ -178,7 +210,9 @@ func deletedWithoutVolume(seed uint64) *world {
 func TestANodePoolsChangesCostNoWrite(t *testing.T) {
 	t.Run("upgrade", func(t *testing.T) { playSeeds(t, *drainSeeds, upgradedPool) })
 	t.Run("cordon", func(t *testing.T) { playSeeds(t, max(3, *drainSeeds/3), drainBesideCordon) })
-	for name, story := range map[string]func(uint64) *world{"spot": spotNotice, "shared": sharedNode, "ephemeral": deletedWithoutVolume} {
+	for name, story := range map[string]func(uint64) *world{
+		"spot": spotNotice, "shared": sharedNode, "ephemeral": deletedWithoutVolume, "unready": drainOfUnreadyPods,
+	} {
 		t.Run(name, func(t *testing.T) { playSeeds(t, max(1, *drainSeeds/3), story) })
 	}
 }

@@ -130,6 +130,7 @@ func (o *operator) reconcile() {
 	}
 	if o.world.mutation.drains {
 		o.applyBudget()
+		o.forgetMove()
 	}
 	o.report = o.State
 }

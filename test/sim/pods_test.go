@@ -28,6 +28,9 @@ type pod struct {
 	// lastCopyFor is what its server was told: see instance.PromoteRequest.LastCopyMillis.
 	lastCopyFor time.Duration
 
+	// failsProbes: the kubelet finds its server too slow, as during a long script.
+	failsProbes bool
+
 	cordoned   bool
 	nodeDown   bool
 	nodeDownAt time.Duration
@@ -47,7 +50,9 @@ const (
 // Observe implements failover.Kubernetes.
 func (o *operator) Observe() (decide.Observation, error) {
 	o.noteClaims()
-	return o.observe(o.Cluster), nil
+	obs := o.observe(o.Cluster)
+	obs.Vacancies = o.world.vacancies()
+	return obs, nil
 }
 
 // observe looks at the instances that are wanted, have a pod, vote, or take part in a change of the primary.
@@ -139,6 +144,7 @@ func (s *server) createPod(c *v1alpha1.LockstepCluster) {
 	}
 	s.pod = pod{hasPod: true, pods: s.pods + 1, seed: decide.Seed{ID: id, FromArchive: id != ""}, image: c.Spec.Image}
 	s.createdAt = s.world.now
+	s.world.schedule(s)
 	s.runPod(s.pods)
 }
 
@@ -174,6 +180,9 @@ func (o *operator) DeletePod(d decide.PodDeletion) (bool, error) {
 			w.say("%s deletes the pod of %s: %s", o.name, d.Name, d.Reason)
 			w.occurs("deletion", string(d.Reason))
 			w.checkDeletion(s)
+			if d.Reason == decide.DeleteCrowded {
+				w.checkEviction(s)
+			}
 			if w.mutation.lasting && d.Reason == decide.DeleteShutDown {
 				w.checkRemount(s)
 			}

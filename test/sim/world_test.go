@@ -42,6 +42,7 @@ type world struct {
 	acks      acknowledgements
 	// unschedulable are the instances whose next pod finds no node.
 	budget        decide.Evictions
+	vacancy       vacancy
 	nodeOf        map[*server]string // of those that share a node
 	unschedulable map[*server]bool
 	congested     time.Duration // until then many messages take long

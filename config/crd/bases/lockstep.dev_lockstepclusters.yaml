@@ -5124,6 +5124,45 @@ spec:
                   that lacks it is not elected, or serves no slot. With -1 all lack it. Operator state.
                 format: int64
                 type: integer
+              spreading:
+                description: |-
+                  spreading is the last attempt to move a replica away from a node or zone that has too many instances. It keeps the operator
+                  from repeating a move that did not help. Absent once the instances are better spread. Operator state.
+                properties:
+                  attempts:
+                    description: attempts counts this attempt and those right before
+                      it that did not help.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
+                    type: integer
+                  podUID:
+                    description: podUID is the pod that is deleted.
+                    type: string
+                  sharing:
+                    description: sharing is how many pairs of instances shared a node,
+                      plus how many shared a zone. The move has helped if there are
+                      fewer now.
+                    format: int32
+                    maximum: 2147483647
+                    minimum: -2147483648
+                    type: integer
+                  time:
+                    description: time is when the attempt began.
+                    format: date-time
+                    pattern: ^[0-9-]{10}T[0-9:]{8}(\.[0-9]+)?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  vacancies:
+                    description: vacancies is a hash of the names of the nodes that
+                      would have been better.
+                    type: string
+                required:
+                - attempts
+                - podUID
+                - sharing
+                - time
+                - vacancies
+                type: object
               staleBelowOffset:
                 description: |-
                   staleBelowOffset is set while replicas lack writes that are more than 10 s old, and during a failover.

@@ -28,10 +28,17 @@ func (d Driver) DeletePod() error {
 			return err
 		}
 	}
+	moves := due.Reason == decide.DeleteCrowded
+	if moves {
+		// Stored first, so that no operator repeats a move that did not help. An older CRD drops the field.
+		if err := d.store(decide.Spreads(d.Cluster, d.Obs, *due, d.Host.Now())); err != nil || d.Cluster.Status.Spreading == nil {
+			return err
+		}
+	}
 	if current, err := d.primaryIsCurrent(); !current {
 		return err
 	}
-	if d.dataGoesWithPod(due.Name) && !d.stillDue(*due) {
+	if (moves || d.dataGoesWithPod(due.Name)) && !d.stillDue(*due) {
 		return nil
 	}
 	deleted, err := d.Host.DeletePod(*due)
@@ -76,7 +83,7 @@ func (d Driver) primaryIsCurrent() (bool, error) {
 // works or may yet recover. Such a pod is better kept if the replacement could not start.
 func isOptionalReplacement(reason decide.DeletionReason) bool {
 	return reason == decide.DeleteOutdated || reason == decide.DeleteBackedOff || reason == decide.DeleteRebuilt ||
-		reason == decide.DeleteShutDown
+		reason == decide.DeleteShutDown || reason == decide.DeleteCrowded
 }
 
 // dataGoesWithPod reports whether deleting an instance's pod also destroys the instance's data: the volume is ephemeral,

@@ -22,10 +22,10 @@ func DisruptionBudget(c *v1alpha1.LockstepCluster) *policyv1.PodDisruptionBudget
 	if c.Status.EvictionsBlocked {
 		stay.IntVal++
 	}
-	unhealthy := policyv1.AlwaysAllow
-	if c.Spec.Storage.Ephemeral || c.Status.EvictionsBlocked {
-		// An instance that is not ready may hold the only copy of its data, as a primary does that runs one slow script.
-		unhealthy = policyv1.IfHealthyBudget
+	// An instance that is not ready may hold the only copy of its data, as a primary does that runs one slow script.
+	unhealthy := policyv1.IfHealthyBudget
+	if stay.IntVal == 0 {
+		unhealthy = policyv1.AlwaysAllow // the API server would never evict the only instance while it is not ready
 	}
 	return &policyv1.PodDisruptionBudget{
 		ObjectMeta: object(c, BudgetName(c.Name), ComponentServer),

@@ -28,8 +28,7 @@ func NodeCordoned(c *v1alpha1.LockstepCluster, node *corev1.Node, pod *corev1.Po
 	return node.Spec.Unschedulable || isPreempted(node) || slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
 		evicts := taint.Effect == corev1.TaintEffectNoExecute && !strings.HasPrefix(taint.Key, "node.kubernetes.io/")
 		announces := slices.Contains(drainTaints, taint.Key) || slices.Contains(c.Spec.Scheduling.DrainTaints, taint.Key)
-		isTolerated := slices.ContainsFunc(pod.Spec.Tolerations, func(t corev1.Toleration) bool { return tolerates(t, taint) })
-		return (evicts || announces) && !isTolerated
+		return (evicts || announces) && !isTolerated(taint, pod)
 	})
 }
 
@@ -38,6 +37,10 @@ func isPreempted(node *corev1.Node) bool {
 	return slices.ContainsFunc(node.Status.Conditions, func(condition corev1.NodeCondition) bool {
 		return condition.Type == "PreemptionScheduled" && condition.Status == corev1.ConditionTrue
 	})
+}
+
+func isTolerated(taint corev1.Taint, pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Tolerations, func(t corev1.Toleration) bool { return tolerates(t, taint) })
 }
 
 func tolerates(t corev1.Toleration, taint corev1.Taint) bool {

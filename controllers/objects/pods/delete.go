@@ -58,6 +58,7 @@ var deletionInWords = map[decide.DeletionReason]string{
 	decide.DeleteSurplus:   "the cluster was scaled down; its volume claim is kept",
 	decide.DeleteStopped:   "the instance is fenced, its volume expands offline, or the cluster is hibernated; its volume claim is kept",
 	decide.DeleteRebuilt:   "the replica gets an empty volume and a full resync",
+	decide.DeleteCrowded:   "too many instances share its node or zone, and a better node is available; a volume claim is kept",
 	decide.DeleteRestore:   "it needs a new pod to start, change or cancel the restore from the archive; its volume is kept",
 	decide.DeleteShutDown:  "its file system has shut down, and a new pod mounts it again; its volume claim is kept",
 	decide.DeleteEnded:     "it has terminated, and the kubelet does not restart it",

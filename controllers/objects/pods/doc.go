@@ -7,7 +7,7 @@
 //	create.go    creates pods, finds and adopts lost ones; delete.go: deletes one, after a dry run of its successor
 //	update.go    changes that replace no pod: metadata, resources and configuration
 //	drains.go    the disruption budget, and the one pod that it leaves out
-//	cordons.go   which nodes announce a drain
+//	cordons.go   which nodes announce a drain; vacancies.go: which would take a replica that is to move
 //
 // Whether a pod may be deleted now is decided by package failover.
 package pods

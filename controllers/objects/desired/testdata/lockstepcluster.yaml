@@ -422,7 +422,7 @@ spec:
     matchLabels:
       app.kubernetes.io/component: server
       lockstep.dev/cluster: demo
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  unhealthyPodEvictionPolicy: IfHealthyBudget
 status:
   currentHealthy: 0
   desiredHealthy: 0

@@ -464,7 +464,7 @@ spec:
     matchLabels:
       app.kubernetes.io/component: server
       lockstep.dev/cluster: orders
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  unhealthyPodEvictionPolicy: IfHealthyBudget
 status:
   currentHealthy: 0
   desiredHealthy: 0

@@ -421,7 +421,7 @@ spec:
     matchLabels:
       app.kubernetes.io/component: server
       lockstep.dev/cluster: sessions
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  unhealthyPodEvictionPolicy: IfHealthyBudget
 status:
   currentHealthy: 0
   desiredHealthy: 0
