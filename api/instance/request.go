@@ -134,6 +134,9 @@ type FollowRequest struct {
 	// former primary proxies its clients, and a replica that gets SIGTERM serves its readers. Servers use at least
 	// LeastRoutingDelay.
 	RoutingDelayMillis int64 `json:"routingDelayMillis,omitempty"`
+	// OriginIsDown: the primary passes on the stream of an origin that it cannot reach. It can add no heartbeat to that stream, so
+	// its silence is no reason to end the link.
+	OriginIsDown bool `json:"originIsDown,omitempty"`
 }
 
 // The range of FollowRequest.RoutingDelayMillis. The longest delay leaves a deleted pod half of its grace period.

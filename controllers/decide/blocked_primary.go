@@ -125,6 +125,9 @@ func (fs facts) isCutOff(m Member) bool {
 	if !fs.follows(m) || m.View.Status.Upstream.State == instance.LinkSyncing || fs.now.Sub(m.View.BootHeardAt) < refusalPatience {
 		return false
 	}
+	if fs.followsOrigin() && fs.linked(m) && fs.primaryHears(m) {
+		return false // the primary is as silent as its origin
+	}
 	quiet := m.View.Status.Upstream.LastIOMillis
 	return quiet == nil || *quiet >= refusalPatience.Milliseconds()
 }

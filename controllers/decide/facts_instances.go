@@ -1,6 +1,8 @@
 package decide
 
 import (
+	"slices"
+
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
 )
@@ -95,6 +97,15 @@ func (fs facts) follows(m Member) bool {
 // linked reports whether an instance receives the stream of the primary.
 func (fs facts) linked(m Member) bool {
 	return m.heard() && fs.follows(m) && m.View.Status.Upstream.State == instance.LinkConnected
+}
+
+// primaryHears reports whether a replica still acknowledges. Writes may depend on such a replica although the operator cannot reach it.
+func (fs facts) primaryHears(m Member) bool {
+	primary := fs.primary.View.Status
+	return m.View.Status != nil && primary != nil && slices.ContainsFunc(primary.Replicas, func(r instance.Replica) bool {
+		isRecent := r.LastAckAgeMillis != nil && *r.LastAckAgeMillis < refusalPatience.Milliseconds()
+		return isRecent && r.InstanceID == m.View.Status.InstanceID
+	})
 }
 
 // ready reports whether an instance serves its role: the acting primary unless a newer epoch has fenced it, or a connected replica that

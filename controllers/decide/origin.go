@@ -65,6 +65,22 @@ func (ds dataSource) originLinked() bool {
 	return st != nil && st.Upstream != nil && st.Upstream.State == instance.LinkConnected && st.Offset != nil
 }
 
+// originIsDown reports whether the primary is to follow an origin, and gets no stream from it.
+func (ds dataSource) originIsDown() bool { return ds.facts.followsOrigin() && !ds.originLinked() }
+
+// awaitsOrigin reports whether an instance must not follow the acting primary before the origin's stream flows: the primary has
+// nothing to pass on, or the instance has data that the primary lacks, and that the origin may never send again.
+func (ds dataSource) awaitsOrigin(m Member) bool {
+	st, ps := m.View.Status, ds.primary.View.Status
+	switch {
+	case !ds.originIsDown():
+		return false
+	case ps.Offset == nil || isEmpty(ps) || (ps.Upstream != nil && ps.Upstream.State == instance.LinkSyncing):
+		return true
+	}
+	return !ds.facts.follows(m) && hasContent(st) && (st.Offset == nil || !sharesHistory(ps, st))
+}
+
 // originLag is how many bytes of the origin's stream have not arrived; nil when it is not
 // known.
 func (ds dataSource) originLag() *int64 {

@@ -34,7 +34,7 @@ func (rd redundancy) canSpare(goes Member) bool {
 	if !rd.facts.primaryActs() || rd.status.Failover != nil || leaving(rd.primary) {
 		return rd.size() == 1 || rd.isOfNoUse(goes)
 	}
-	isDown := !goes.heard() && rd.facts.listenedLongEnough(goes) && !rd.primaryHears(goes)
+	isDown := !goes.heard() && rd.facts.listenedLongEnough(goes) && !rd.facts.primaryHears(goes)
 	lacking, _ := rd.shortfall(goes)
 	return isDown || lacking == 0
 }
@@ -46,14 +46,6 @@ func (rd redundancy) isOfNoUse(m Member) bool {
 		return m.Claim == ClaimNew || (m.Claim == ClaimEphemeral && !m.Pod.Inherited)
 	}
 	return !counts(m) && m.Name != rd.status.Primary && m.Name != rd.facts.oldPrimary().Name
-}
-
-// primaryHears reports whether a replica still acknowledges. Writes may depend on such a replica although the operator cannot reach it.
-func (rd redundancy) primaryHears(m Member) bool {
-	return m.View.Status != nil && slices.ContainsFunc(rd.primary.View.Status.Replicas, func(r instance.Replica) bool {
-		isRecent := r.LastAckAgeMillis != nil && *r.LastAckAgeMillis < refusalPatience.Milliseconds()
-		return isRecent && r.InstanceID == m.View.Status.InstanceID
-	})
 }
 
 // awaitedInsteadOf are the replicas that have to come back, or to catch up, before an instance can go; nil when enough have.

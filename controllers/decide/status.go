@@ -240,6 +240,8 @@ func (rp report) roleState(m Member, d Decision) (v1alpha1.MemberState, string) 
 	switch {
 	case slices.Contains(d.Withheld, m.Name):
 		return v1alpha1.MemberWaiting, "queued for a full resync"
+	case st.Role == instance.RoleUnassigned && m.Name != rp.status.Primary && rp.facts.primaryActs() && rp.source.awaitsOrigin(m):
+		return v1alpha1.MemberWaiting, "it follows the primary once that receives the stream of the server outside the cluster"
 	case st.Role == instance.RoleUnassigned:
 		return v1alpha1.MemberWaiting, ""
 	case st.Writes == instance.WritesFenced || st.Epoch > st.RoleEpoch:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
@@ -134,3 +135,36 @@ func (w *world) inStep() bool {
 		return !s.linked() || s.node.History().ID != w.source.routedTo().node.History().ID
 	})
 }
+
+// standbyWithoutSource updates a standby twice while its source is down, and keeps that down for longer than repl-timeout.
+func standbyWithoutSource(seed uint64) *world {
+	w := newDisasterWorld(seed, mutation{disasters: true, appendOnly: true})
+	defer w.end()
+	w.addStandby()
+	west := w.standby
+	w.smooth, west.smooth = true, true
+	west.api.scale(int32(len(west.servers)))
+	west.mustSoon("follow its source", west.inStep)
+	w.run(w.now + 3*time.Second)
+	w.cutRegions(time.Hour)
+	w.run(w.now + 2*time.Second)
+	had := slices.Clone(west.server(west.api.cluster.Status.Primary).writes)
+	isWhole := func() bool {
+		return !slices.ContainsFunc(west.wanted(), func(s *server) bool {
+			hasRole := s.linked() || (s.alive && s.name == west.api.cluster.Status.Primary)
+			return !hasRole || s.deleting || s.image != west.api.cluster.Spec.Image || !slices.Equal(s.writes, had)
+		})
+	}
+	for range 2 {
+		west.update(nil, 0)
+		if !w.comesWithin(time.Minute, isWhole) {
+			w.fail("G10: the standby's update does not end without its source; the step is %+v", west.leadersStep())
+		}
+	}
+	if w.comesWithin(70*time.Second, func() bool { return !isWhole() }) {
+		w.fail("G10: the standby falls apart without its source")
+	}
+	return w
+}
+
+func TestAStandbyStaysWholeWithoutItsSource(t *testing.T) { playSeeds(t, 3, standbyWithoutSource) }

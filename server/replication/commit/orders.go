@@ -156,6 +156,7 @@ func (c *Core) Follow(r instance.FollowRequest) *instance.Error {
 	c.fencing.obeyed = max(c.fencing.obeyed, r.Epoch)
 	o := &c.orders
 	c.node.TellAncestors(r.ReplicationID, r.Ancestors)
+	c.node.OriginIsDown = r.OriginIsDown
 	if repeatsOrder(r, o.followed) {
 		c.node.SetLease(t.lease)
 		return nil

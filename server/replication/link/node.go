@@ -47,7 +47,9 @@ type Node struct {
 	FailingOver bool
 	// HandingOver is the same for a handover in a cluster. The operator's grants keep the lease meanwhile.
 	HandingOver bool
-	Stats       Stats
+	// OriginIsDown is instance.FollowRequest.OriginIsDown, for the link to another instance of the cluster.
+	OriginIsDown bool
+	Stats        Stats
 	// FullCopies and Continuations count how this server has synchronized as a replica.
 	FullCopies, Continuations int64
 }

@@ -18,6 +18,13 @@ func (n *Node) serverState() replication.ServerState {
 	return replication.ServerState{History: n.history, Window: n.reach(), IsReplica: n.Follows(), LinkUp: !n.Stale(), FailingOver: n.FailingOver}
 }
 
+// feedsClusterWithoutLink reports whether this server is the primary of a cluster that follows an origin, and has data to pass on
+// while that origin is down. It may hold the last copy then, so its own replicas must not wait for the link.
+func (n *Node) feedsClusterWithoutLink() bool {
+	u := n.uplink
+	return n.Role != nil && u != nil && u.to.Hello == nil && u.phase != copying && n.resumable && n.Whole()
+}
+
 // TakesOver reports whether ask hands the primary's role to this server, which has to
 // Promote then before it answers.
 func (n *Node) TakesOver(ask replication.Ask) bool {
@@ -36,7 +43,9 @@ func (f *Feed) PSync(ask replication.Ask) (refusal string) {
 			return "STALEEPOCH " + strconv.FormatUint(ours, 10)
 		}
 	}
-	answer, why := replication.AnswerPSYNC(n.serverState(), ask)
+	state := n.serverState()
+	state.LinkUp = state.LinkUp || (f.hello != nil && n.feedsClusterWithoutLink())
+	answer, why := replication.AnswerPSYNC(state, ask)
 	switch answer {
 	case replication.AnswerContinue:
 		if !f.takeShortcut() {

@@ -101,7 +101,7 @@ func (n *Node) waiting(dialect rdb.Dialect) (feeds []*Feed, waiters []replicatio
 func (n *Node) PlanSnapshot() {
 	dialect := n.nextDialect()
 	feeds, waiters := n.waiting(dialect)
-	if len(feeds) == 0 || n.snapshot != nil || n.Stale() { // stale data is about to be replaced, or incomplete
+	if len(feeds) == 0 || n.snapshot != nil || n.dataIsInDoubt() {
 		return
 	}
 	if !n.Host.MayBeginSnapshot() || n.snapshot != nil {
@@ -128,6 +128,9 @@ func (n *Node) PlanSnapshot() {
 	}
 }
 
+// dataIsInDoubt reports whether no replica should get a snapshot, because the data set is incomplete or about to be replaced.
+func (n *Node) dataIsInDoubt() bool { return n.Stale() && !n.feedsClusterWithoutLink() }
+
 func (n *Node) notBegun(feeds []*Feed, err error) {
 	n.Logger.Warningf("No snapshot for %d replicas: %v", len(feeds), err)
 	for _, f := range feeds {
@@ -141,8 +144,8 @@ func (n *Node) notBegun(feeds []*Feed, err error) {
 // replicas that wait for one get it.
 func (n *Node) SnapshotBegan(sn *Snapshot) {
 	n.snapshot = sn
-	if n.Stale() {
-		return // the data set is about to be replaced
+	if n.dataIsInDoubt() {
+		return
 	}
 	feeds, _ := n.waiting(sn.Dialect)
 	for _, f := range feeds {

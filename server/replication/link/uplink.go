@@ -405,6 +405,7 @@ func (u *Uplink) Reconnect(why error) { u.lost(replication.LinkLost, why) }
 func (u *Uplink) tick() {
 	u.dropBuffer(usualBuffer)
 	silent := u.node.Clock.Now()-u.heardAt > time.Duration(u.node.Host.Config().ReplTimeout)*time.Second
+	hasNothingToSend := u.node.OriginIsDown && u.to.Hello != nil
 	switch {
 	case u.phase == greeting && silent:
 		u.lost(replication.HandshakeFailed, errSilence)
@@ -412,7 +413,7 @@ func (u *Uplink) tick() {
 		u.send([]byte{'\n'}) // while it checks and loads, the newline shows the primary that this server is alive
 	case u.phase == copying && silent:
 		u.lost(replication.TransferAborted, errSilence)
-	case u.phase == streaming && silent:
+	case u.phase == streaming && silent && !hasNothingToSend:
 		u.lost(replication.LinkLost, errSilence)
 	case u.phase == streaming && u.node.Clock.Now()-u.stream.ackedAt >= time.Second/2: // in a cluster it does so more often
 		u.Acknowledge()
