@@ -230,13 +230,16 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 			rp.status.Primary, strings.Join(outside, ", "))
 	case primary.Sync != nil && primary.Sync.Stuck:
 		return condition(kind, false, v1alpha1.ReasonWritersHeldBack, "%s", rp.heldBackInWords())
+	case len(lagging) > 0 && replicationReason(rp.status) == v1alpha1.ReasonLinkTooSlow:
+		// The primary measures a link only while its socket is full, so that verdict comes and goes during one lag.
+		return *meta.FindStatusCondition(rp.status.Conditions, kind)
 	case len(lagging) > 0:
 		return condition(kind, false, v1alpha1.ReasonReplicasLag,
 			"these replicas lag seconds behind %s, so a failover could lose those writes, and node drains may have to wait: %s; "+
 				"give them more bandwidth or CPU, or write less", rp.status.Primary, strings.Join(lagging, ", "))
 	}
 	follow := fmt.Sprintf("%d of %d replicas are connected to %s", replicas, replicas, rp.status.Primary)
-	if reason, words := rp.crowding(); reason != "" {
+	if reason, words := crowdingInWords(redundancyOf(rp.facts)); reason != "" {
 		return condition(kind, true, reason, "%s, but %s", follow, words)
 	}
 	return condition(kind, true, v1alpha1.ReasonAllReplicasConnected, "%s", follow)

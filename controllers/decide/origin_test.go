@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -224,6 +225,30 @@ func TestAMigrationKeepsTheCopyThatComesBack(t *testing.T) {
 		stalled := conditionOf(c, obs, v1alpha1.ConditionStalled).Message
 		if orders := Decide(c, obs, testNow).Follow; (len(orders) == 0) != tt.kept || strings.Contains(stalled, "demo-3 does not replicate") != tt.kept {
 			t.Errorf("%s: the orders are %+v, and Stalled says %q", tt.name, orders, stalled)
+		}
+	}
+}
+
+func TestWhoFollowsAPrimaryWhoseOriginIsDown(t *testing.T) {
+	for name, tt := range map[string]struct {
+		primaryHas, replicaHas int64
+		follows                bool
+	}{
+		"a restarted replica":             {900, 800, true},
+		"an empty one":                    {900, 0, true},
+		"one with more than the primary":  {900, 950, false},
+		"any, if the primary has no data": {0, 0, false},
+	} {
+		c, obs := movingCluster()
+		obs.Members[1] = heardMember(2, tt.replicaHas)
+		primary, replica := obs.Members[0].View.Status, obs.Members[1].View.Status
+		primary.Upstream.State, primary.Offset, primary.Keys = instance.LinkConnecting, &tt.primaryHas, &tt.primaryHas
+		replica.Role, replica.Epoch, replica.Upstream, replica.Keys = instance.RoleUnassigned, 1, nil, &tt.replicaHas
+		follows := slices.ContainsFunc(Decide(c, obs, testNow).Follow, func(o FollowOrder) bool {
+			return o.Name == "demo-2" && o.Request.OriginIsDown
+		})
+		if follows != tt.follows {
+			t.Errorf("%s: it follows: %v", name, follows)
 		}
 	}
 }

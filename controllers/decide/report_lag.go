@@ -16,8 +16,7 @@ import (
 // laggingReplicas names the replicas that lack writes of instance.LagsAfter ago. They stay listed until their lag has halved.
 func (rp report) laggingReplicas() (names []string) {
 	primary, limit := rp.primary.View.Status, instance.LagsAfter
-	was := meta.FindStatusCondition(rp.status.Conditions, v1alpha1.ConditionReplicationHealthy)
-	if was != nil && (was.Reason == v1alpha1.ReasonReplicasLag || was.Reason == v1alpha1.ReasonLinkTooSlow) {
+	if was := replicationReason(rp.status); was == v1alpha1.ReasonReplicasLag || was == v1alpha1.ReasonLinkTooSlow {
 		limit /= 2
 	}
 	allLag := primary.Recency != nil && primary.Recency.UnreplicatedMillis >= limit.Milliseconds()
@@ -33,6 +32,14 @@ func (rp report) laggingReplicas() (names []string) {
 		}
 	}
 	return names
+}
+
+// replicationReason is the stored reason of the condition ReplicationHealthy; empty when there is none.
+func replicationReason(status *v1alpha1.LockstepClusterStatus) string {
+	if was := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReplicationHealthy); was != nil {
+		return was.Reason
+	}
+	return ""
 }
 
 // replicasLagUnpaced reports whether all replicas are too far behind for a switchover, and the primary cannot help them,

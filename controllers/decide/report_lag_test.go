@@ -95,3 +95,23 @@ func TestTheStatusKeepsWhatIsStaleWhileInheritedWritesAreUnreplicated(t *testing
 		t.Errorf("the offset is %d, want 5000", got)
 	}
 }
+
+// With one slow link, the two warnings alternated: nine events in 45 s.
+func TestALinkStaysTooSlowWhileItsReplicaLags(t *testing.T) {
+	c, o := laggingCluster()
+	primary := o.Members[0].View.Status
+	reasonAfterReport := func() string {
+		c = Reported(c, o, Decision{}, nil, testNow)
+		return meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReplicationHealthy).Reason
+	}
+	primary.SlowLinks = []instance.SlowLink{{InstanceID: "id-demo-2"}}
+	reasonAfterReport()
+	primary.SlowLinks = nil
+	if reason := reasonAfterReport(); reason != v1alpha1.ReasonLinkTooSlow {
+		t.Errorf("between two measurements the reason is %s", reason)
+	}
+	primary.Recency.UnreplicatedMillis = 0
+	if reason := reasonAfterReport(); reason != v1alpha1.ReasonAllReplicasConnected {
+		t.Errorf("after the lag the reason is %s", reason)
+	}
+}

@@ -2,10 +2,13 @@ package managed
 
 import (
 	"flag"
+	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 var compression = flag.String("compression", "auto", "lockstep-repl-compression of all instances")
@@ -32,4 +35,37 @@ func TestOnlyTheLinkBetweenZonesIsCompressed(t *testing.T) {
 	if info := client.Info("replication"); info["lockstep_compressed_link0"] != "" || info["lockstep_compressed_link1"] == "" {
 		t.Errorf("the links are %v", info)
 	}
+}
+
+// All 19.5 MB were sent as they were: the socket never refused a write, so the link did not count as slow.
+func TestACatchUpBetweenZonesIsCompressed(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, longLease)
+	primary := c.start("demo-1", "--lockstep-repl-compression", "auto", "--repl-backlog-size", "32mb", "--availability-zone", "a")
+	replica := c.start("demo-2", "--lockstep-repl-compression", "auto", "--availability-zone", "b")
+	primary.promote(1, 1)
+	relay := proxy.Start(t, primary.Addr)
+	relay.SetDistance(proxy.Distance{BytesPerSecond: 1e6})
+	replica.followOver(relay)
+	replica.caughtUp(primary)
+	relay.Cut()
+	primary.until("the link has ended", func(st *instance.Status) bool { return len(st.Replicas) == 0 })
+
+	client, random := primary.Client(t), rand.New(rand.NewPCG(1, 1))
+	for range 200 {
+		var documents strings.Builder
+		for documents.Len() < 100_000 {
+			fmt.Fprintf(&documents, `{"order":%d,"state":"paid","currency":"EUR","items":[{"sku":"A-%d","count":1}]}`,
+				random.IntN(1e6), random.IntN(100))
+		}
+		client.Must("OK", "SET", "key", documents.String())
+	}
+	relay.Heal()
+	replica.caughtUp(primary)
+	var plain, wire int
+	counts := client.Info("replication")["lockstep_compressed_link0"]
+	if _, err := fmt.Sscanf(counts, "plain_bytes=%d,wire_bytes=%d", &plain, &wire); err != nil || plain < 20e6 || wire > plain/2 {
+		t.Errorf("the catch-up has taken %q: %v", counts, err)
+	}
+	t.Log(counts)
 }

@@ -34,7 +34,7 @@ const (
 // goalForHandover returns the goal for a pause of a length. Writers lose as much with any share, but a small share ends the
 // move sooner: a pod's grace period or a drain may be running out. The slowest link carries one write at a time.
 func goalForHandover(pause time.Duration) lagGoal {
-	return lagGoal{target: pause / 4, least: 1, share: 0.25, longestGap: pause}
+	return lagGoal{target: pause / 4, least: 1, share: 0.25, longestGap: pause, unevenness: 1}
 }
 
 // awaitCatchUp slows the writers down for the target of a request. The result is nil if the target is close enough for the

@@ -45,9 +45,9 @@ func (f *Feed) negotiate() {
 	}
 	n := f.node
 	if n.compressing.Budget == nil {
-		n.compressing.Budget = &compression.Budget{Elapsed: n.Clock.Now, Idle: n.Clock.Now}
+		n.compressing.Budget = &compression.Budget{Elapsed: n.Clock.Now, Idle: n.idle}
 		if exact, ok := n.Clock.(loopClock); ok {
-			n.compressing.Budget = &compression.Budget{Elapsed: exact.Elapsed, Idle: exact.Idle}
+			n.compressing.Budget.Elapsed = exact.Elapsed
 		}
 	}
 	f.frames = compression.NewWriter(f.conn, &n.compressing)
@@ -60,15 +60,24 @@ type loopClock interface {
 	Idle() time.Duration
 }
 
-// effort is how hard one Send compresses. A snapshot is compressed even by a busy server, because its values have been
-// left as they are for that.
+// idle is how long the event loop has waited for work.
+func (n *Node) idle() time.Duration {
+	if exact, ok := n.Clock.(loopClock); ok {
+		return exact.Idle()
+	}
+	return n.Clock.Now()
+}
+
+// effort is how hard one Send compresses. Even a busy server compresses a snapshot, whose values have been left as they are for
+// that, and what a replica has missed, for which no client waits.
 func (f *Feed) effort() compression.Effort {
 	n := f.node
-	bulk := f.inBulk()
+	isCurrent := f.Online() && f.sentOffset() >= f.missedThrough
+	bulk := isCurrent && f.inBulk()
 	return f.congestion.Effort(n.Clock.Now(), compression.Demands{
 		Always:    f.offer.Setting == compression.Yes || n.Host.Config().ReplCompression == compression.Yes,
 		NearLimit: f.cursor != nil && n.nearLimit(f.cursor.Pending()),
-		Busy:      f.Online() && (n.compressing.Budget.Spent() || bulk),
+		Busy:      isCurrent && (n.compressing.Budget.Spent() || bulk),
 	})
 }
 

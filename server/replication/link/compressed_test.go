@@ -1,9 +1,12 @@
 package link_test
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication/compression"
@@ -81,5 +84,30 @@ func TestAResyncIsNotCompressedWhileTheStreamPilesUpBehindIt(t *testing.T) {
 	leader.snapshot(part)
 	if after := len(feed.got()); before > len(part)/10 || after < len(part) {
 		t.Errorf("%d bytes take %d, and under pressure %d", len(part), before, after)
+	}
+}
+
+// The kernel reports room only when much of the buffer is free, so a slow link never refused a write, and never got zstd.
+func TestALinkThatKeepsTheLoopWaitingGetsTheBestCompression(t *testing.T) {
+	wireBytes := func(wait time.Duration) int64 {
+		s := newServer(t, true)
+		s.settings.ReplBacklogSize, s.settings.ReplCompression, s.settings.AvailabilityZone = 16<<20, compression.Auto, "a"
+		s.Begin()
+		from, random := s.Offset(), rand.New(rand.NewPCG(1, 1))
+		for range 20_000 {
+			s.write(fmt.Sprintf(`SET order:%d {"customer":%d,"state":"paid","currency":"EUR"}`, random.IntN(1e6), random.IntN(1e6)))
+		}
+		offer := compression.Offer{Mode: compression.Auto, Setting: compression.Auto, Zone: "b"}
+		r := s.replica("capa", offer.Capability(), "capa", offer.FormatCapability())
+		r.asks(s.History().ID, from+1)
+		for r.waits {
+			s.now += wait
+			r.feed.Send()
+		}
+		_, wire := r.feed.Sent()
+		return wire
+	}
+	if fast, slow := wireBytes(time.Millisecond), wireBytes(time.Second); slow > fast*4/5 {
+		t.Errorf("a fast link gets %d bytes, and a slow one %d", fast, slow)
 	}
 }

@@ -94,6 +94,11 @@ type Feed struct {
 
 	congestion compression.Congestion
 	bulkEnd    int64 // an offset: see inBulk
+	// missedThrough is the stream's end when a partial resync began.
+	missedThrough int64
+	// yielded says that the last Send has ended on its budget, and idleThen is how long the event loop had been idle by then.
+	yielded  bool
+	idleThen time.Duration
 	// attachedAt is when the connection became a replica's.
 	attachedAt time.Duration
 	softSince  time.Duration // since when more bytes wait than the soft limit allows; 0: fewer do
@@ -220,6 +225,7 @@ func (f *Feed) Send() {
 	if f.conn.IsClosed() {
 		return
 	}
+	f.noteWaitForRoom()
 	left := budget + int(f.fresh)
 	if f.Compressed() {
 		left, f.frames.Effort, f.frames.Allowance = compressedBudget+int(f.fresh), f.effort(), compressAtOnce
@@ -238,8 +244,7 @@ func (f *Feed) Send() {
 		}
 		switch {
 		case errno == syscall.EAGAIN:
-			_, wire := f.Sent()
-			f.congestion.Full(f.node.Clock.Now(), wire)
+			f.noteFullSocket()
 			f.awaitRoom(true)
 			return
 		case errno != 0:
@@ -254,7 +259,25 @@ func (f *Feed) Send() {
 			return
 		}
 	}
+	f.yielded, f.idleThen = true, f.node.idle()
 	f.awaitRoom(true) // the other replicas have their turn first
+}
+
+// roomTakes is more than the event loop counts as idle while a socket has room.
+const roomTakes = 10 * time.Millisecond
+
+// noteWaitForRoom finds a socket that is full although it has refused nothing. The kernel reports room only when a third of the
+// buffer is free, and a budget may fit into that each time.
+func (f *Feed) noteWaitForRoom() {
+	if f.yielded && f.node.idle()-f.idleThen >= roomTakes {
+		f.noteFullSocket()
+	}
+	f.yielded = false
+}
+
+func (f *Feed) noteFullSocket() {
+	_, wire := f.Sent()
+	f.congestion.Full(f.node.Clock.Now(), wire)
 }
 
 func (f *Feed) awaitRoom(on bool) {

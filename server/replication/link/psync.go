@@ -95,6 +95,7 @@ func (f *Feed) goOn(ask replication.Ask, why replication.Continuation) {
 	}
 	n.Stats.Partial++
 	f.attach()
+	f.missedThrough = n.Offset()
 	f.measureCatchUp()
 	if inMemory {
 		f.cursor = cursor

@@ -12,7 +12,7 @@ import (
 // catch-up. If a snapshot is much quicker, it ends the link, and then answers as if the backlog did not reach back far enough.
 
 const (
-	// A full resync has to replace at least slowCatchUp of fetching, and at least leastSaving times its own bytes.
+	// A full resync has to replace at least slowCatchUp of fetching, and at least leastSaving times its own time on the wire.
 	slowCatchUp = 30 * time.Second
 	leastSaving = 4
 	// longestAckGap is the most time between two acknowledgements of a replica that is neither frozen nor cut off.
@@ -23,8 +23,6 @@ const (
 
 // catchUp measures how fast a replica fetches what it had missed. Unlike pace, it also works while the writers are throttled.
 type catchUp struct {
-	missedThrough int64 // the stream's end when the link began
-
 	spanStart, advancedAt time.Duration
 	ackedAtStart, acked   int64
 }
@@ -48,7 +46,7 @@ func (f *Feed) decideNextLink(takesShortcut bool) {
 func (f *Feed) measureCatchUp() {
 	n := f.node
 	if _, isDecided := n.verdicts[f.InstanceID()]; !isDecided && f.InstanceID() != "" && n.SnapshotSize != nil {
-		f.catchUp = &catchUp{missedThrough: n.Offset()}
+		f.catchUp = &catchUp{}
 	}
 }
 
@@ -84,7 +82,7 @@ func (n *Node) watchCatchUps(now time.Duration) {
 // weighShortcut ends the link if a full resync is much quicker than the rest of the catch-up.
 func (f *Feed) weighShortcut(now time.Duration) {
 	n, acked := f.node, f.progress.Confirmed
-	missing := f.catchUp.missedThrough - acked
+	missing := f.missedThrough - acked
 	if missing <= 0 {
 		f.catchUp = nil
 		return
@@ -94,10 +92,17 @@ func (f *Feed) weighShortcut(now time.Duration) {
 		return
 	}
 	rest, size := time.Duration(missing/speed)*time.Second, n.SnapshotSize()
-	if rest >= slowCatchUp && missing >= leastSaving*size && !n.resyncsAReplica() {
+	if rest >= slowCatchUp && f.onTheWire(missing) >= leastSaving*size && !n.resyncsAReplica() {
 		f.decideNextLink(true)
 		f.drop(fmt.Sprintf("it needs %v for the %d bytes that it has missed, and a snapshot has about %d", rest, missing, size))
 	}
+}
+
+// onTheWire estimates what is left of so many bytes of the stream after this link's compression. Writes that repeat themselves shrink
+// best, and say nothing about the snapshot, which may not shrink at all.
+func (f *Feed) onTheWire(bytes int64) int64 {
+	plain, wire := f.Sent()
+	return int64(float64(bytes) * float64(wire) / float64(max(1, plain)))
 }
 
 // measure returns the bytes a second of a span that has just ended, and otherwise 0. A stall begins the span anew.

@@ -2,25 +2,26 @@ package link_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/process/config"
+	"github.com/lockstep-db/lockstep/server/replication/compression"
 )
 
 // returner is an instance that has missed 500 kB of the stream.
 type returner struct {
 	*replica
 	offset int64
+	offers []string // its REPLCONF
 }
 
-func newReturner(t *testing.T, snapshotSize int64) *returner {
+func newReturner(t *testing.T, snapshotSize int64, offers ...string) *returner {
 	s := newServer(t, true)
 	s.settings.ReplBacklogSize = 16 << 20
 	s.Role, s.SnapshotSize = &cluster{}, func() int64 { return snapshotSize }
 	s.Begin()
-	r := &returner{replica: s.member(id(1), 0), offset: s.Offset()}
+	r := &returner{replica: s.member(id(1), 0), offset: s.Offset(), offers: offers}
 	r.leaves()
 	if !r.continues() {
 		t.Fatal("it gets a full resync before its speed is known")
@@ -37,12 +38,12 @@ func (r *returner) leaves() {
 func (r *returner) continues() bool {
 	s := r.s
 	s.t.Helper()
-	r.replica = s.replica()
+	r.replica = s.replica(r.offers...)
 	r.feed.Introduce([][]byte{[]byte("lockstep-hello"), []byte("0"), []byte(id(1))})
 	if refusal := r.asks(s.History().ID, r.offset+1); refusal != "" {
 		s.t.Fatalf("the replica is refused: %s", refusal)
 	}
-	return strings.HasPrefix(r.got(), "+CONTINUE")
+	return r.feed.Online()
 }
 
 // isDroppedWhileFetching has it acknowledge so many bytes in turn, each for a second, while clients write 10 kB a second.
@@ -78,6 +79,15 @@ func TestAFullResyncReplacesOnlyASlowAndMuchLargerCatchUp(t *testing.T) {
 				t.Errorf("continues: %v, after %d full resyncs", continues, r.s.Stats.Full)
 			}
 		})
+	}
+}
+
+// The full resync took 332 s, and the catch-up would have taken 43 s.
+func TestNoShortcutReplacesACatchUpThatIsSmallOnTheWire(t *testing.T) {
+	offer := compression.Offer{Mode: compression.Yes, Setting: compression.Yes}
+	r := newReturner(t, 100_000, "capa", offer.Capability(), "capa", offer.FormatCapability())
+	if !r.feed.Compressed() || r.isDroppedWhileFetching(4000) {
+		t.Errorf("compressed: %v; dropped: %v", r.feed.Compressed(), r.closed)
 	}
 }
 
