@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/redis/go-redis/v9"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -22,6 +23,10 @@ const (
 	longestDrain = 2 * time.Minute
 	// shutdownGrace is what GKE leaves the pods of a spot node: https://cloud.google.com/kubernetes-engine/docs/concepts/spot-vms
 	shutdownGrace = 15 * time.Second
+	// unmountTakes is the part of that time which the kubelet needs for a pod's volume.
+	unmountTakes = 2 * time.Second
+	// longestSpread is how long the operator may take to notice an empty node, and to move a replica there.
+	longestSpread = 90 * time.Second
 	spotTaint     = "karpenter.sh/disrupted:NoSchedule"
 )
 
@@ -86,16 +91,16 @@ func (e *episode) upgradePool(cordonAll bool) {
 	}
 	goesOn := true
 	for _, node := range nodes {
-		goesOn = e.upgradeNode(node, goesOn)
+		goesOn = e.upgradeNode(node, goesOn, func() {})
 	}
 	if goesOn && !e.impaired && e.Kind.Instances > 2 {
-		e.freezePrimaryNode()
+		e.freezeEachNode()
 	}
 }
 
 // upgradeNode reports whether the episode's pods have left the node. After a failed drain an upgrade evicts no more, but the other
-// episodes of the round go on.
-func (e *episode) upgradeNode(node string, evicts bool) (drained bool) {
+// episodes of the round go on. whileAway runs before the node comes back.
+func (e *episode) upgradeNode(node string, evicts bool, whileAway func()) (drained bool) {
 	limit := longestDrain + e.delay + e.podDelay // the cluster is sound again only when the last evicted instance is back
 	if e.impaired {
 		limit = 2 * watchedOutage // the drain may rightly wait for the impaired instance
@@ -114,38 +119,94 @@ func (e *episode) upgradeNode(node string, evicts bool) (drained bool) {
 	drained = evicts && drainPods(ctx, node, v1alpha1.LabelCluster+"="+e.name) == nil
 	operators.Wait()
 	if evicts && !drained {
-		e.recorder.Change(func(r *robustness.Record) {
-			r.Faults[slices.IndexFunc(r.Faults, func(f robustness.Fault) bool { return f.Name == fault.Name })].Unfinished = true
-		})
+		e.markUnfinished(fault)
 	}
+	whileAway()
 	e.round.meet("return of "+node, func() { succeed(e.t, kubectl("uncordon", node)) })
 	return drained
 }
 
-// freezePrimaryNode shows that an upgraded cluster can fail over. It freezes all instances on the primary's node, but tells the
-// judge only of the primary, since the operator has to keep the primary's node free of others.
-func (e *episode) freezePrimaryNode() {
-	besidePrimary := func() []string { return e.instancesOn(e.pod(e.victim()).Spec.NodeName) }
-	isSettled := within(settle+e.podDelay, func() bool {
-		return e.recorder.Status().Phase == string(v1alpha1.PhaseHealthy) && e.recorder.WritesFlow(steadyFor) && len(besidePrimary()) == 1
+func (e *episode) markUnfinished(move robustness.Fault) {
+	e.recorder.Change(func(r *robustness.Record) {
+		r.Faults[slices.IndexFunc(r.Faults, func(f robustness.Fault) bool { return f.Name == move.Name })].Unfinished = true
 	})
-	if !isSettled && e.recorder.Status().Phase != string(v1alpha1.PhaseHealthy) {
-		return // the condition keeps the cluster from settling
+}
+
+// freezeEachNode shows that a cluster can lose any node after a drain. It freezes all instances on a node, but tells the judge only of
+// one, since the operator has to give each instance a node of its own.
+func (e *episode) freezeEachNode() {
+	isHealthy := func() bool { return e.recorder.Status().Phase == string(v1alpha1.PhaseHealthy) }
+	isSpread := func() bool {
+		return !slices.ContainsFunc(workers, func(node string) bool { return len(e.instancesOn(node)) != 1 })
 	}
-	victim, frozen := e.victim(), []int{}
-	fault := robustness.Fault{
+	within(longestSpread+e.delay+e.podDelay, isSpread) // if not, the freeze shows what that costs
+	for _, node := range e.round.nodes() {
+		isSettled := within(settle+e.podDelay, func() bool { return isHealthy() && e.recorder.WritesFlow(steadyFor) })
+		if !isSettled && !isHealthy() {
+			return // the condition keeps the cluster from settling
+		}
+		if instances := e.instancesOn(node); len(instances) > 0 {
+			e.freezeTogether(instances)
+		}
+	}
+}
+
+// freezeTogether returns when writes have gone on without some instances, or have stood still for too long.
+func (e *episode) freezeTogether(instances []string) {
+	victim := instances[0]
+	if slices.Contains(instances, e.victim()) {
+		victim = e.victim()
+	}
+	defer e.recorder.Begin(robustness.Fault{
 		Name: "the node of " + victim + " freezes", Impairs: []string{victim}, Effect: robustness.Silent, Silences: true,
-	}
-	e.begin(fault, func() {
-		for _, pid := range frozen {
-			_ = syscall.Kill(pid, syscall.SIGCONT) // the kubelet may have killed it by now
-		}
-	})
-	for _, instance := range besidePrimary() {
+	})()
+	frozenAt := time.Now()
+	for _, instance := range instances {
 		if pid := e.signalIfRunning(instance, syscall.SIGSTOP); pid != 0 {
-			frozen = append(frozen, pid)
+			defer func() { _ = syscall.Kill(pid, syscall.SIGCONT) }() // the kubelet may have killed it by then
 		}
 	}
+	within(watchedOutage+e.delay, func() bool { return time.Since(frozenAt) > steadyFor && e.recorder.WritesFlow(steadyFor) })
+}
+
+// drainAndLoseNodes leaves two instances on one node, unless their volumes keep them apart.
+func (e *episode) drainAndLoseNodes() {
+	e.plan("a node is drained, and the cluster spreads again", nil, "", nil)
+	if e.upgradeNode(e.round.second, true, func() { within(settle, func() bool { return e.isWholeWithout(e.round.second) }) }) {
+		e.freezeEachNode()
+	}
+}
+
+func (e *episode) isWholeWithout(node string) bool {
+	return len(e.instancesOn(otherWorkers(node)...)) == e.Kind.Instances && int(e.get().Status.ReadyInstances) == e.Kind.Instances
+}
+
+// drainDuringScript asks for the primary's eviction again and again, while the kubelet finds that server unready. The replicas are
+// cut off, so the primary has the only copy of its writes.
+func (e *episode) drainDuringScript() {
+	const script = 4500 * time.Millisecond
+	e.waitStatus("a closed budget", func(st *v1alpha1.LockstepClusterStatus) bool { return st.EvictionsBlocked })
+	pod := e.pod(e.primary)
+	e.drain()
+	defer e.recorder.Begin(robustness.Fault{Name: fmt.Sprint("a script runs for ", script), Delay: script})()
+	stop := repeatEvery(10*poll, func() { _ = evict(pod) }) // the judge decides on the outcome
+	defer stop()
+	server := redis.NewClient(&redis.Options{Addr: e.address(e.primary), Password: e.secret, ReadTimeout: settle, MaxRetries: -1})
+	defer server.Close()
+	const spin = "local began = os.clock() while os.clock() - began < tonumber(ARGV[1]) do end return 1"
+	succeed(e.t, server.Eval(e.t.Context(), spin, nil, script.Seconds()).Err())
+	time.Sleep(steadyFor) // for the kubelet to report what it has found
+}
+
+// restartNetworkAgent sets the taint that Cilium's operator sets while a node's agent is not ready:
+// https://github.com/cilium/cilium/blob/main/operator/watchers/node_taint.go
+func (e *episode) restartNetworkAgent() {
+	const taint = "node.cilium.io/agent-not-ready:NoSchedule"
+	e.begin(robustness.Fault{Name: "the node of " + e.primary + " has Cilium's taint"}, func() {
+		e.round.meet("agent is ready", func() { succeed(e.t, kubectl("taint", "node", e.round.node, taint+"-")) })
+	})
+	e.round.meet("agent restarts", func() { succeed(e.t, kubectl("taint", "node", e.round.node, taint)) })
+	e.lasts = watchedOutage / 2
 }
 
 // shutNodeDown imitates the kubelet's graceful node shutdown, which needs systemd: SIGTERM without a deletion, and no restart.
@@ -161,10 +222,18 @@ func (e *episode) shutNodeDown() {
 		}
 	})
 	e.plan(fmt.Sprint("the node of ", e.primary, " shuts down"), []string{e.primary}, robustness.Evicted, nil)
+	var servers []int
 	for _, pod := range e.podsOn(node) {
-		e.signalIfRunning(pod.Name, syscall.SIGTERM)
+		servers = append(servers, e.signalIfRunning(pod.Name, syscall.SIGTERM))
 	}
-	time.Sleep(shutdownGrace)
+	exits := robustness.Fault{Name: "the node's servers exit in time for an unmount", Planned: true, ShutsDown: true}
+	end := e.recorder.Begin(exits)
+	time.Sleep(shutdownGrace - unmountTakes)
+	if !e.Kind.Ephemeral && slices.ContainsFunc(servers, func(pid int) bool { return pid != 0 && syscall.Kill(pid, 0) == nil }) {
+		e.markUnfinished(exits)
+	}
+	end()
+	time.Sleep(unmountTakes)
 	off := e.nodeFault(" is off", robustness.PoweredOff)
 	off.Notice = shutdownGrace
 	e.cutPower(off, node)

@@ -41,6 +41,10 @@ var events = map[string]func(*episode){
 	"upgrade-in-turn":      func(e *episode) { e.upgradePool(false) },
 	"upgrade-all-cordoned": func(e *episode) { e.upgradePool(true) },
 	"node-shutdown":        (*episode).shutNodeDown,
+
+	"drain-then-loss": (*episode).drainAndLoseNodes,
+	"drain-in-script": (*episode).drainDuringScript,
+	"agent-restart":   (*episode).restartNetworkAgent,
 }
 
 func TestEachTroubleOfThePlanCanBeCarriedOut(t *testing.T) {
@@ -52,6 +56,11 @@ func TestEachTroubleOfThePlanCanBeCarriedOut(t *testing.T) {
 	for _, event := range robustness.Events {
 		if events[event.Name] == nil {
 			t.Errorf("the event %s is missing", event.Name)
+		}
+	}
+	for _, c := range robustness.Cases {
+		if events[c.Name] == nil {
+			t.Errorf("the case %s is missing", c.Name)
 		}
 	}
 }

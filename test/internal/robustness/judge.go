@@ -42,7 +42,7 @@ func seconds(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds())
 func Judge(r *Record) []Violation {
 	return apply(
 		r.twoPrimaries,
-		r.tooMuchLoss, r.needlessLoss, r.unreportedLoss, r.anomaly, r.unheededNotice,
+		r.tooMuchLoss, r.needlessLoss, r.unreportedLoss, r.anomaly, r.unheededNotice, r.lossAfterSignal,
 		r.longOutage, r.unfinishedMove,
 		r.waitWithoutCommand, r.commandWithoutEffect,
 		r.hangingRequest, r.lateRequest, r.lockLostForNothing, r.readerError, r.writerTurnedAway,
@@ -260,6 +260,22 @@ func (r *Record) unheededNotice() *Violation {
 		primary := r.primaryAt(f.From)
 		if f.Notice > 0 && f.strikes(primary) && r.hasRefuge(f, span{f.From - f.Notice, f.From - r.allowing(noticeNeeded)}) {
 			return broken(NoMoreLoss, f.From, "the primary %s was still on its node %s after the notice", primary, seconds(f.Notice))
+		}
+	}
+	return nil
+}
+
+// signalTakes is how long a server may need to act on a signal.
+const signalTakes = time.Second
+
+// lossAfterSignal finds a lost write that a primary has acknowledged while its node was shutting down. No consent excuses that.
+func (r *Record) lossAfterSignal() *Violation {
+	for _, f := range r.Faults {
+		for _, q := range r.Lost() {
+			isAfterSignal := f.ShutsDown && q.Sent > f.From+signalTakes+r.Load.LongestStall && q.Ended <= f.Until
+			if isAfterSignal && r.primaryAt(q.Sent) == r.primaryAt(f.From) {
+				return broken(NoMoreLoss, q.Ended, "a write is lost that was sent %s after the primary's SIGTERM", seconds(q.Sent-f.From))
+			}
 		}
 	}
 	return nil

@@ -84,6 +84,7 @@ func TestTheJudge(t *testing.T) {
 	poweredOff := func(instances ...string) Fault {
 		return Fault{From: struck, Until: struck + 2*s, Impairs: instances, Effect: PoweredOff}
 	}
+	shutsDownAt := func(at time.Duration) Fault { return Fault{From: at, Until: struck, Planned: true, ShutsDown: true} }
 	twoKilled := Fault{From: struck, Until: struck + 2*s, Impairs: []string{"a", "c"}, Effect: Killed}
 	refusedWriter := Request{Client: AtService, Sent: 12 * s, Ended: 12 * s, Outcome: Refused, Error: "READONLY You can't write"}
 	replicasKilledAt := func(at time.Duration) Fault {
@@ -141,6 +142,8 @@ func TestTheJudge(t *testing.T) {
 		}), NoMoreLoss},
 		{"a loss with a deleted pod", story("ephemeral", s, deleted, lagging).losing(s), NoMoreLoss},
 		{"whose replicas are out of reach", story("ephemeral", 20*s, deleted, allCutOff).losing(s), ""},
+		{"a loss of writes from before a node's shutdown", story("async", s, shutsDownAt(struck-s), killed, lagging).losing(5 * s), ""},
+		{"and of later ones", story("async", s, shutsDownAt(struck-3*s), killed, lagging).losing(5 * s), NoMoreLoss},
 		{"a primary that stays after a notice", story("async", 0, announced), NoMoreLoss},
 		{"because the last replica lags too far", story("async", 0, announced, lagging), ""},
 		{"one that leaves in time", story("async", s/2, switchover, announced), ""},

@@ -68,9 +68,10 @@ func Page(commit string, records []*Record) string {
 // CloudPage returns the page for the records of make test-platforms, with short timers and with Kubernetes' defaults.
 func CloudPage(commit string, records, withRealTimers []*Record) string {
 	var page strings.Builder
-	pairs := len(Conditions)*len(Events) - len(withoutClouds(Conditions))*len(withoutClouds(Events))
+	pairs := len(Conditions)*len(Events) - len(withoutClouds(Conditions))*len(withoutClouds(Events)) + len(Cases)
 	fmt.Fprintf(&page, cloudPageIntroduction, describeRun(commit, records, pairs))
 	writeBaselines(&page, cloudEvents, records)
+	writeCases(&page, records)
 	writeUpgrades(&page, records)
 	writeGrid(&page, "What clouds do to nodes", cloudEvents, records)
 	writeGrid(&page, "Failures of the primary", crashEvents, records)
@@ -114,12 +115,20 @@ func writeBaselines(page *strings.Builder, events []Trouble, records []*Record) 
 	}
 }
 
-// writeUpgrades keeps the drains of a sound cluster apart from the failover with which their episodes end.
+func writeCases(page *strings.Builder, records []*Record) {
+	page.WriteString("\n## Single cases\n\n| episode | meaning | outage and loss |\n|---|---|---|\n")
+	for _, c := range Cases {
+		isOther := func(r *Record) bool { return r.Episode.Event != c.Name }
+		fmt.Fprintf(page, "| `%s` | %s | %s |\n", c.episode(0).Name(), c.Text, cell(slices.DeleteFunc(slices.Clone(records), isOther)))
+	}
+}
+
+// writeUpgrades keeps the drains of a sound cluster apart from the failovers with which their episodes end.
 func writeUpgrades(page *strings.Builder, records []*Record) {
 	page.WriteString("\n## The upgrade of a node pool, before the freeze\n\n| episode | outage |\n|---|---|\n")
 	for _, r := range records {
 		freeze := slices.IndexFunc(r.Faults, Fault.isCrash)
-		isSound := freeze == len(r.Faults)-1
+		isSound := freeze >= 0 && slices.ContainsFunc(r.Faults[:freeze], func(f Fault) bool { return f.Effect == Drained })
 		if !strings.HasPrefix(r.Episode.Event, "upgrade") || !isSound || r.Episode.Kind.Instances < 3 {
 			continue
 		}
@@ -199,7 +208,13 @@ func (r *Record) marks() (marks []string) {
 	return marks
 }
 
-func letter(k Kind) string { return string(rune('a' + slices.Index(Kinds, k))) }
+// letter is short for a kind of cluster, unless only one of the Cases has that kind.
+func letter(k Kind) string {
+	if i := slices.Index(Kinds, k); i >= 0 {
+		return string(rune('a' + i))
+	}
+	return k.Name
+}
 
 func writeFailures(page *strings.Builder, records []*Record) {
 	page.WriteString("\n## Failures\n\n" + failures(records))

@@ -60,9 +60,36 @@ var Events = []Trouble{
 	{Name: "scale-down", Text: "a scale-down"},
 	{Name: "leader-killed", Text: "the leading operator is killed", Shared: true},
 	{Name: "spot", Text: "its node and a replica's get a spot notice, and lose power at the deadline", Shared: true, Cloud: true},
-	{Name: "upgrade-in-turn", Text: "all nodes are drained in turn, and then the primary's node freezes", Shared: true, Cloud: true},
+	{Name: "upgrade-in-turn", Text: "all nodes are drained in turn, and then each one freezes", Shared: true, Cloud: true},
 	{Name: "upgrade-all-cordoned", Text: "the same, but all nodes are cordoned first", Shared: true, Cloud: true},
 	{Name: "node-shutdown", Text: "its node shuts down in order, and gives its pods 15 s", Shared: true, Cloud: true},
+}
+
+// Case is an event that shows its fault in only one condition and kind of cluster. make test-platforms plays it once.
+type Case struct {
+	Trouble
+	Condition string
+	Kind      Kind
+}
+
+// Cases use no mode that release 0.8.0 lacks, so that they can be seen to fail there.
+var Cases = []Case{
+	{
+		Trouble{Name: "drain-then-loss", Text: "one node is drained and comes back, and then each one freezes", Shared: true, Cloud: true},
+		"none", Kind{Name: "ephemeral-quorum", Instances: 3, Lease: defaultLease, Quorum: true, Ephemeral: true},
+	},
+	{
+		Trouble{Name: "drain-in-script", Text: "its node is drained while a slow script fails its probes", Shared: true, Cloud: true},
+		"replicas-cut", async,
+	},
+	{
+		Trouble{Name: "agent-restart", Text: "its node has Cilium's taint for some seconds", Shared: true, Cloud: true},
+		"none", async,
+	},
+}
+
+func (c Case) episode(seed uint64) Episode {
+	return Episode{Condition: c.Condition, Event: c.Name, Kind: c.Kind, Seed: seed}
 }
 
 // Kind is a kind of cluster, with what it promises.
@@ -79,12 +106,14 @@ type Kind struct {
 
 const defaultLease = 1200 * time.Millisecond
 
+var async = Kind{Name: "async", Instances: 3, Lease: defaultLease}
+
 // Kinds are the clusters that take turns. The first is the default cluster.
 var Kinds = []Kind{
 	{Name: "auto", Instances: 3, Lease: defaultLease, Auto: true},
 	{Name: "max-loss", Instances: 3, Lease: defaultLease, MaxLoss: 5 * time.Second},
 	{Name: "quorum", Instances: 3, Lease: defaultLease, Quorum: true},
-	{Name: "async", Instances: 3, Lease: defaultLease},
+	async,
 	{Name: "auto-pair", Instances: 2, Lease: defaultLease, Auto: true},
 	{Name: "max-loss-pair", Instances: 2, Lease: 5 * time.Second, MaxLoss: 5 * time.Second},
 	{Name: "shards", Instances: 3, Lease: defaultLease, Quorum: true, Sharded: true},
@@ -118,6 +147,11 @@ func (e Episode) troubles() (all []Trouble) {
 	for _, t := range slices.Concat(Conditions, Events) {
 		if t.Name == e.Beside || t.Name == e.Condition || t.Name == e.Event {
 			all = append(all, t)
+		}
+	}
+	for _, c := range Cases {
+		if c.Name == e.Event {
+			all = append(all, c.Trouble)
 		}
 	}
 	return all
@@ -192,8 +226,8 @@ func pairsAndBaselines(seed uint64) []Episode {
 // isBaseline reports whether the event strikes the default cluster, and nothing else is wrong.
 func (e Episode) isBaseline() bool { return e.Condition == Conditions[0].Name && e.Kind == Kinds[0] }
 
-// cloudEpisodes are the pairs that imitate a cloud, each cloud's condition beside slow links in each drain, and the upgrades of a
-// node pool in each durability.
+// cloudEpisodes are the pairs that imitate a cloud, each cloud's condition beside slow links in each drain, the upgrades of a
+// node pool in each durability, the Cases, and the shutdown of a node whose primary is ahead of its replicas.
 func cloudEpisodes(seed uint64) []Episode {
 	episodes := slices.DeleteFunc(pairsAndBaselines(seed), func(e Episode) bool { return !e.ImitatesCloud() })
 	for _, condition := range Conditions {
@@ -208,11 +242,19 @@ func cloudEpisodes(seed uint64) []Episode {
 			episodes = append(episodes, choose(seed, "none", event, kind)...)
 		}
 	}
-	return episodes
+	for _, c := range Cases {
+		episodes = append(episodes, c.episode(seed))
+	}
+	return append(episodes, choose(seed, "slow-links", "node-shutdown", async.Name)...)
 }
 
 // choose returns the episodes that have all of the names.
 func choose(seed uint64, names ...string) (episodes []Episode) {
+	for _, c := range Cases {
+		if e := c.episode(seed); slices.Contains(names, c.Name) && e.hasAll(names) {
+			return []Episode{e}
+		}
+	}
 	chosenKind := slices.IndexFunc(Kinds, func(k Kind) bool { return slices.Contains(names, k.Name) })
 	named := slices.DeleteFunc(slices.Clone(Conditions), func(c Trouble) bool { return !slices.Contains(names, c.Name) })
 	for e, event := range Events {
@@ -227,14 +269,17 @@ func choose(seed uint64, names ...string) (episodes []Episode) {
 			if chosenKind >= 0 {
 				episode.Kind = Kinds[chosenKind]
 			}
-			has := append(episode.Conditions(), event.Name, episode.Kind.Name)
-			lacksName := slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(has, name) })
-			if !lacksName && episode.fits() {
+			if episode.hasAll(names) && episode.fits() {
 				episodes = append(episodes, episode)
 			}
 		}
 	}
 	return episodes
+}
+
+func (e Episode) hasAll(names []string) bool {
+	has := append(e.Conditions(), e.Event, e.Kind.Name)
+	return !slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(has, name) })
 }
 
 // Sample returns so many episodes of a plan, which a text chooses. All of them can be played at once.

@@ -12,7 +12,7 @@ func TestAPlanHasEachPairAndSpreadsTheClusters(t *testing.T) {
 		for _, e := range plan {
 			pairs[[2]string{e.Condition, e.Event}] = true
 		}
-		if err != nil || len(pairs) != len(Conditions)*len(Events) {
+		if err != nil || len(pairs) != len(Conditions)*len(Events)+len(Cases) {
 			t.Fatalf("seed %d: %d pairs, error %v", seed, len(pairs), err)
 		}
 		for _, kind := range Kinds {
@@ -35,6 +35,7 @@ func TestOnlyChoosesEpisodes(t *testing.T) {
 		"": 13*14 + 12, // two of the default cluster's 14 events are among the pairs
 
 		"slow-links+replica-cordoned+drain": 1, "slow-links+replica-cordoned": 18,
+		"agent-restart": 1, "agent-restart+quorum": 0,
 		"drian": 0, "drain+kill": 0, "slots-move+kill+async": 0, "slow-attach+drain+ephemeral": 0, "none+slow-links+slow-api": 0,
 	} {
 		if plan, err := Plan(1, only); len(plan) != want || (err == nil) != (want > 0) {

@@ -49,6 +49,8 @@ type Fault struct {
 	// RoutingDelay is how late a change of a Service may reach the clients, and StartDelay how late a new pod's server starts.
 	RoutingDelay time.Duration `json:",omitempty"`
 	StartDelay   time.Duration `json:",omitempty"`
+	// ShutsDown says that the servers on the primary's node have got SIGTERM, and that the node is about to be off.
+	ShutsDown bool `json:",omitempty"`
 	// Notice is how long before From the cluster could know that the fault would come.
 	Notice time.Duration `json:",omitempty"`
 }
