@@ -101,7 +101,8 @@ func (w *world) isExcusedInAuto(lost []int, epoch uint64) bool {
 // giveUpAtCommit applies a person's consent to the writes that the chosen instance lacks. They stay given up if that instance ends
 // before its promotion. Mode Auto then need not ask again, and the consent covers no other write.
 func (w *world) giveUpAtCommit(chosen *server) {
-	if c := &w.clients; w.mutation.auto {
+	if w.mutation.auto {
+		c := &w.clients
 		c.answered = missing(c.answered, missing(c.answered, chosen.held()))
 	}
 }
