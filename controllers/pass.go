@@ -94,7 +94,11 @@ func (p *pass) run(ctx context.Context) error {
 		return err
 	}
 	settled := errors.Join(p.routes().DropForeign(ctx), p.settle(ctx))
-	if apierrors.IsConflict(settled) || !p.observed() || p.Decision.Imminent {
+	if apierrors.IsConflict(settled) || !p.observed() {
+		return settled
+	}
+	p.driver(ctx).Vouch()
+	if p.Decision.Imminent {
 		return settled
 	}
 	_, routed := p.routes().Await()

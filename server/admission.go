@@ -82,7 +82,7 @@ func (s *Server) closerLook(cmd admit.Command, state admit.State, c *conn, spec 
 		state &^= admit.AwaitsDisk
 	}
 	// To ask the core makes it wait for acknowledgements, so only a command that lacks the lease does.
-	if admit.Decide(cmd, state|admit.LeasePending).Reason&(admit.NoLease|admit.MayBeStale) != 0 && s.core.AwaitsLease() {
+	if admit.Decide(cmd, state|admit.LeasePending).Reason&admit.LacksLease != 0 && s.core.AwaitsLease() {
 		state |= admit.LeasePending
 	}
 	return cmd, state
@@ -127,8 +127,8 @@ func (c *conn) followsRedirects() bool { return c.has(flagRedirect) && c.server.
 // state is what holds for the server. It uses the time of this iteration of the event loop, because
 // the core checks the lease again before replies leave.
 func (s *Server) state() admit.State {
-	cfg := s.config
-	state := admit.Observe(s.core, s.leaseTime()) | s.pause.State() |
+	cfg, now := s.config, s.leaseTime()
+	state := admit.Observe(s.core, now) | s.pause.State() |
 		flagIf(s.migrating > 0 || s.aof.HoldsWrites() || s.saver.HoldsWrites(), admit.Congested) |
 		flagIf(s.eviction.HoldsWrites(), admit.Throttled) |
 		flagIf(s.aof.PacesWrites(), admit.AwaitsDisk) |
@@ -140,6 +140,10 @@ func (s *Server) state() admit.State {
 		flagIf(s.saver.Failed() && cfg.StopWritesOnBgsaveError && len(cfg.Save) > 0, admit.SaveFailed) |
 		flagIf(cfg.MinReplicasToWrite > 0 && cfg.MinReplicasMaxLag > 0 && s.repl.Good() < cfg.MinReplicasToWrite, admit.FewReplicas) |
 		flagIf(s.managed.users.awaited, admit.UsersUnknown)
+	if state.Any(admit.MayLag) && !s.managed.freshness.Fresh(now) && cfg.ReplicaServeStaleData != "yes" {
+		wasFresh := s.managed.freshness.WasFresh()
+		state |= flagIf(wasFresh, admit.Outdated) | flagIf(!wasFresh, admit.Unproven)
+	}
 	if !state.Any(admit.Following) {
 		// A former primary is fenced again by the next election, and its successor passes the clients on in turn.
 		betweenPrimaries := state.Any(admit.Fenced) && s.proxy.Accepts() && s.managed.machine.Role() == instance.RoleReplica
@@ -147,8 +151,8 @@ func (s *Server) state() admit.State {
 			flagIf(s.refusesForLastCopy(), admit.FewReplicas)
 	}
 	return state | flagIf(cfg.ReplicaReadOnly && !cfg.Managed, admit.ReadOnlyReplica) |
-		flagIf(!cfg.ReplicaServeStaleData && s.repl.Stale(), admit.Stale) |
-		flagIf((s.shard != nil || cfg.Managed) && !s.hasData(), admit.Unsynced) |
+		flagIf(s.repl.Stale() && cfg.ReplicaServeStaleData == "no", admit.Stale) |
+		flagIf(s.shard != nil && !s.hasData(), admit.Unsynced) |
 		flagIf(s.repl.failover.state == replication.FailoverInProgress, admit.FailingOver) |
 		flagIf(!state.Any(admit.Relay) && s.proxy.Accepts(), admit.Proxying) // if the role has come back, there is no successor
 }

@@ -27,6 +27,7 @@ func (s *Server) infoLockstep(b *telemetry.Info) {
 	b.Field("lockstep_epoch", m.Epoch())
 	b.Field("lockstep_role_epoch", m.RoleEpoch())
 	b.Field("lockstep_writes", m.Verdict(now))
+	b.Field("lockstep_reads", s.readVerdict(now))
 	if lease, ok := m.Lease(now); ok {
 		b.Field("lockstep_lease_milliseconds", lease.DurationMillis)
 		b.Field("lockstep_lease_remaining_milliseconds", lease.RemainingMillis)

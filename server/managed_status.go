@@ -79,7 +79,7 @@ func sameStanding(a, b *instance.Status) bool {
 		!a.Shard.SameStanding(b.Shard) || !a.Check.SameStanding(b.Check) {
 		return false
 	}
-	if a.Flush != b.Flush {
+	if a.Flush != b.Flush || a.Reads != b.Reads {
 		return false
 	}
 	if a.DiskVerdict() != b.DiskVerdict() || a.DiskIsShutDown() != b.DiskIsShutDown() {
@@ -129,6 +129,9 @@ func (s *Server) managedTick() {
 	s.aof.WatchVolume()
 	if s.managed.copies != nil && !s.loader.Loading() {
 		s.managed.copies.Tick()
+	}
+	if s.managed.freshness != nil {
+		s.managed.freshness.Tick(s.clock.Mono)
 	}
 	s.managed.mover.Tick()
 	s.settle(s.publish())
@@ -207,7 +210,7 @@ func (s *Server) makeStatus(now time.Duration) *instance.Status {
 
 // managedStatus adds what only an operator needs, and the core does not know.
 func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
-	st.Users = s.usersState()
+	st.Users, st.Reads = s.usersState(), s.readVerdict(now)
 	if declared := s.managed.declared; declared != nil {
 		st.Config = declared.State(s.config)
 	}
@@ -232,6 +235,13 @@ func (s *Server) managedStatus(st *instance.Status, now time.Duration) {
 	st.Check, st.Copy = s.repl.checks.State(), s.managed.copies.State()
 	st.Shard = s.managed.mover.Describe()
 	st.Shard.MapVersion = s.managed.node.MapVersion()
+}
+
+func (s *Server) readVerdict(now time.Duration) instance.ReadVerdict {
+	if s.config.ReplicaServeStaleData == "yes" {
+		return instance.ReadsAnyAge
+	}
+	return s.managed.freshness.Reads(now)
 }
 
 // standaloneStatus fills in the role of a server without an operator.

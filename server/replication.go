@@ -16,6 +16,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/replication/commit"
+	"github.com/lockstep-db/lockstep/server/replication/freshness"
 	"github.com/lockstep-db/lockstep/server/replication/link"
 	"github.com/lockstep-db/lockstep/server/replication/relay"
 	"github.com/lockstep-db/lockstep/server/replication/replcheck"
@@ -50,6 +51,7 @@ func (s *Server) initReplication(disk aof.FS) {
 	r.WallClock = func() int64 { return s.clock.UnixMilli }
 	r.SnapshotSize = func() int64 { return int64(s.keyspace.Entries()) }
 	if s.config.Managed {
+		s.managed.freshness = freshness.New(r.Node, s.managed.machine, s.managed.relay)
 		s.core.SetLogin(instance.ReplicationUser, "")
 		s.restoreUsers()
 	}
@@ -117,6 +119,7 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 	s.observers.Tail = nil
 	s.managed.relay.RoleChanged(s.managed.alive, change)
 	if m := &s.managed; m.machine != nil && change.To == commit.Primary {
+		m.freshness.WasCurrent(s.clock.Mono, s.clock.Mono)
 		m.mover.Promoted(m.machine.RoleEpoch(), m.slotFloor)
 	} else {
 		m.mover.Demoted()

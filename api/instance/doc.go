@@ -13,7 +13,7 @@
 //   - Durations in messages are milliseconds and are measured on the sender's
 //     monotonic clock ("how long ago"); wall clock times never cross the wire,
 //     so clock skew between machines cannot change a decision.
-//   - Every request carries an epoch. A server refuses one that is lower than
+//   - Every request about a role carries an epoch. A server refuses one that is lower than
 //     the highest it has ever stored (CodeStaleEpoch), and stores a higher one
 //     durably before it acts on it.
 package instance

@@ -108,6 +108,8 @@ type Status struct {
 	// instance is fenced.
 	RoleEpoch uint64       `json:"roleEpoch"`
 	Writes    WriteVerdict `json:"writes"`
+	// Reads is empty from a server that no operator manages.
+	Reads ReadVerdict `json:"reads,omitempty"`
 	// Refusal is why a primary whose Writes are Allowed refuses them all the same, or would
 	// refuse them if they did not belong to its Origin; nil when it does not.
 	Refusal *Refusal `json:"refusal,omitempty"`

@@ -113,6 +113,7 @@ const (
 	ReasonLinkTooSlow           = "LinkTooSlow"
 	ReasonWritersHeldBack       = "WritersHeldBack"
 	ReasonReplicasLag           = "ReplicasLag"
+	ReasonReplicasStale         = "ReplicasStale"
 	ReasonReplicaDisconnected   = "ReplicaDisconnected"
 	ReasonReplicaResyncing      = "ReplicaResynchronising"
 	ReasonReplicaOutsideWindow  = "ReplicaOutsideWindow"

@@ -55,7 +55,7 @@ func SetConditions(c *v1alpha1.LockstepCluster, obs Observation, d Decision, pro
 	if !MovesIn(&c.Status) {
 		meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionCutoverReady)
 	}
-	c.Status.Phase = phaseOf(c, rp.life, backupFails(c, now))
+	c.Status.Phase = phaseOf(c, rp.life, backupFails(c, now) || len(rp.facts.staleReplicas()) > 0)
 }
 
 // SetRefused is for a status that the API server accepts only without its
@@ -205,7 +205,7 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 		}
 	}
 	primary := rp.primary.View.Status
-	switch slow, lagging := rp.slowLinks(), rp.laggingReplicas(); {
+	switch slow, lagging, stale := rp.slowLinks(), rp.laggingReplicas(), rp.facts.staleReplicas(); {
 	case replicas == 0:
 		return condition(kind, true, v1alpha1.ReasonNoReplicas, "the cluster has one instance")
 	case len(diverged) > 0:
@@ -233,6 +233,10 @@ func (rp report) replicationHealthy(d Decision) metav1.Condition {
 	case len(lagging) > 0 && replicationReason(rp.status) == v1alpha1.ReasonLinkTooSlow:
 		// The primary measures a link only while its socket is full, so that verdict comes and goes during one lag.
 		return *meta.FindStatusCondition(rp.status.Conditions, kind)
+	case len(stale) > 0:
+		return condition(kind, false, v1alpha1.ReasonReplicasStale,
+			"these replicas are too far behind %s for readers, and a failover could lose what they lack: %s; "+
+				"give them more bandwidth or CPU, or write less", rp.status.Primary, strings.Join(stale, ", "))
 	case len(lagging) > 0:
 		return condition(kind, false, v1alpha1.ReasonReplicasLag,
 			"these replicas lag seconds behind %s, so a failover could lose those writes, and node drains may have to wait: %s; "+

@@ -34,6 +34,8 @@ type Decision struct {
 	LeaseLimit *time.Duration
 	// Lease names the primary whose lease to renew; nil when there is none.
 	Lease *LeaseAssignment
+	// Current are the instances that have all known writes while no primary accepts more, and may go on answering reads.
+	Current []string
 	// CreatePods are the names of instances that need a pod.
 	CreatePods []string
 	// DeletePod, when set, is the one pod to delete.
@@ -136,7 +138,7 @@ func Decide(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Decisio
 		return d
 	}
 	d.Imminent = rp.election.imminent(d.Step)
-	d.Lease = rp.upkeep.leaseAssignment()
+	d.Lease, d.Current = rp.upkeep.leaseAssignment(), rp.election.currentInstances()
 	rp.upkeep.planReplication(&d)
 	d.CreatePods, d.DeletePod = rp.upkeep.missingPods(), rp.upkeep.podToDelete()
 	d.DropAcceptedLoss = rp.election.lossAverted(d.Step)

@@ -57,6 +57,7 @@
 //	handover.go         why and where a healthy primary moves
 //	placement.go        the move to a better node, and the throttling that lets a drain or an update go on
 //	disks.go            who is passed over for a disk that hangs
+//	readers.go          who may go on answering reads while no primary accepts writes
 //	waits.go            the reasons for which it waits
 //
 // # upkeep: followers, voters, pods and volumes

@@ -10,13 +10,14 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/decide/lifecycle"
 )
 
-// phaseOf sums the conditions up in one word for people. The first case that applies wins.
-func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, backupFails bool) v1alpha1.Phase {
+// phaseOf sums the conditions up in one word for people. The first case that applies wins. copyLags says that the backup or a
+// replica is far behind, which no single reason shows.
+func phaseOf(c *v1alpha1.LockstepCluster, life lifecycle.Lifecycle, copyLags bool) v1alpha1.Phase {
 	is := func(kind string) bool { return meta.IsStatusConditionTrue(c.Status.Conditions, kind) }
 	serves := is(v1alpha1.ConditionPrimaryAvailable) || withReason(c.Status.Conditions, v1alpha1.ReasonStandby) != nil
 	changing := is(v1alpha1.ConditionRollingUpdate) || is(v1alpha1.ConditionReconciling)
 	settled := is(v1alpha1.ConditionReady) && !changing && !is(v1alpha1.ConditionStalled)
-	dataAtRisk := backupFails || withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) != nil ||
+	dataAtRisk := copyLags || withReason(c.Status.Conditions, v1alpha1.ReasonMaxmemoryTooHigh) != nil ||
 		meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionReplicasConsistent)
 	writersWait := withReason(c.Status.Conditions, v1alpha1.ReasonWritersHeldBack) != nil
 	reconciling := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReconciling)

@@ -13,10 +13,12 @@ import (
 
 // What follows from replicas that lag: writers wait, and a failover could lose more.
 
+var lagReasons = []string{v1alpha1.ReasonReplicasLag, v1alpha1.ReasonReplicasStale, v1alpha1.ReasonLinkTooSlow}
+
 // laggingReplicas names the replicas that lack writes of instance.LagsAfter ago. They stay listed until their lag has halved.
 func (rp report) laggingReplicas() (names []string) {
 	primary, limit := rp.primary.View.Status, instance.LagsAfter
-	if was := replicationReason(rp.status); was == v1alpha1.ReasonReplicasLag || was == v1alpha1.ReasonLinkTooSlow {
+	if slices.Contains(lagReasons, replicationReason(rp.status)) {
 		limit /= 2
 	}
 	allLag := primary.Recency != nil && primary.Recency.UnreplicatedMillis >= limit.Milliseconds()

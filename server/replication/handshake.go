@@ -49,9 +49,10 @@ type Introduction struct {
 	ID       string
 	Next     int64
 	Failover bool // the primary is the target of a handover
-	// Compression and FrameFormat are further capabilities, unless they are empty.
+	// Compression, FrameFormat and Freshness are further capabilities, unless they are empty.
 	Compression string
 	FrameFormat string
+	Freshness   string
 }
 
 // Hello is the part of the handshake that only servers of one cluster understand.
@@ -125,6 +126,9 @@ func (h *Handshake) Stage() string {
 	return "sync"
 }
 
+// Introduced reports whether the primary has answered all that comes before PSYNC.
+func (h *Handshake) Introduced() bool { return h.stage >= stagePSYNC }
+
 // Consume handles at most one line of buf, and returns its meaning. n is the number of
 // bytes consumed; 0 with the event Wait when the line is not complete.
 func (h *Handshake) Consume(buf []byte) (n int, step Step) {
@@ -190,7 +194,7 @@ func (h *Handshake) introduce() []byte {
 		say("REPLCONF", "ip-address", h.intro.AnnounceIP)
 	}
 	capabilities := []string{"REPLCONF", "capa", "eof", "capa", "psync2", "capa", ReadsAllDialects}
-	for _, further := range []string{h.intro.Compression, h.intro.FrameFormat} {
+	for _, further := range []string{h.intro.Compression, h.intro.FrameFormat, h.intro.Freshness} {
 		if further != "" {
 			capabilities = append(capabilities, "capa", further)
 		}

@@ -50,6 +50,7 @@ func TestLossScenarios(t *testing.T) {
 		{"changes of the promise", bounded, (*cluster).killDuringChanges},
 		{"no bound and stale replicas", v1alpha1.LockstepClusterSpec{}, (*cluster).killPrimaryOfStaleReplicas},
 		{"no bound and current replicas", v1alpha1.LockstepClusterSpec{}, (*cluster).killPrimaryOfCurrentReplicas},
+		{"reads behind slow links", v1alpha1.LockstepClusterSpec{}, (*cluster).readBehindSlowLinks},
 	} {
 		t.Run(scenario.name, func(t *testing.T) {
 			c := newNamespace(t)

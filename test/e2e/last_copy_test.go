@@ -140,6 +140,7 @@ func TestBackupAndStandbyKeepTheLastCopy(t *testing.T) {
 	west := &cluster{t: t, name: "west", namespace: c.namespace}
 	west.create(func(lc *v1alpha1.LockstepCluster) {
 		lc.Spec.Instances, lc.Spec.Standby = 1, &v1alpha1.StandbySpec{OriginSpec: *originNamed(c.name)}
+		lc.Spec.Config = map[string]v1alpha1.DirectiveValue{"replica-serve-stale-data": "yes"} // it is read after it has stalled
 	})
 	app, standby := c.startJournal(), west.dial("r")
 

@@ -37,6 +37,7 @@ type statusSummary struct {
 	role                          instance.Role
 	epoch, obeyedEpoch, roleEpoch uint64                 // as in instance.Status
 	writes                        instance.WriteVerdict  // whether the role and the lease allow writes
+	reads instance.ReadVerdict // whether the data is fresh enough for reads
 	refusal                       instance.RefusalReason // why a primary refuses writes nevertheless
 	leaseMembers                  int                    // the number of instances of which a majority renews the lease
 	leaseMillis                   int64                  // the lease's duration
@@ -61,6 +62,7 @@ type statusSummary struct {
 	silentReplicas           int   // how many have stopped acknowledging
 	slowLinks                int   // how many are falling behind
 	lagMillis                int64 // the sum of their lags up to instance.LagsAfter, which decide who may be evicted
+	staleReplicas int // how many are too far behind for readers
 	replicasStale            bool  // writes have been unreplicated for too long
 	replicasLag              bool  // or for so long that the primary should not be evicted
 	writersHeld              bool  // writers wait for replicas
@@ -122,7 +124,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		replicas: len(st.Replicas), slowLinks: len(st.SlowLinks), stopping: st.Stopping, diskFails: st.DiskError != "",
 	}
 	summary.disk, summary.diskShutDown = st.DiskVerdict(), st.DiskIsShutDown()
-	summary.flushedAt = st.Flush.UnixMillis
+	summary.flushedAt, summary.reads = st.Flush.UnixMillis, st.Reads
 	summary.replicasStale = st.Recency.ReplicasAreStale()
 	summary.replicasLag, summary.writersHeld = st.Recency.ReplicasLag(), st.Pacing.HeldBack
 	if st.Sync != nil {
@@ -160,6 +162,9 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		}
 		if decide.IsSilent(r, st, detectionTimeout) {
 			summary.silentReplicas++
+		}
+		if r.LagMillis >= instance.StaleAfter.Milliseconds() {
+			summary.staleReplicas++
 		}
 		summary.lagMillis += min(r.LagMillis, instance.LagsAfter.Milliseconds())
 	}

@@ -58,7 +58,7 @@
 //	grants.go    the leases that this operator has granted
 //	driver.go    observe, decide, act, until no step is left; host.go: the I/O that the driver needs
 //	steps.go     the steps of a change of primary; planned.go: handover and cutover
-//	orders.go    whom replicas follow, and who votes; deletion.go: when a pod or a volume may go
+//	orders.go    whom replicas follow, who votes, who answers reads; deletion.go: when a pod or a volume may go
 //	checks.go    consistency checks, as package consistency decides them
 //
 // The package has no goroutine, mutex, client or clock. Package controllers hosts it on sockets and the API server,

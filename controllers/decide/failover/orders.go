@@ -68,6 +68,31 @@ func (d Driver) sendFollowOrders(orders []decide.FollowOrder) {
 	}
 }
 
+// vouchTimeout is short, because the next step of an election may be waiting.
+const vouchTimeout = 250 * time.Millisecond
+
+// Vouch lets the instances of Decision.Current answer reads for a while longer, if they are about to refuse. An ordinary
+// failover is over before any of them is. A failure is only reported, because the next reconcile retries.
+func (d Driver) Vouch() {
+	due := slices.DeleteFunc(slices.Clone(d.Obs.Members), func(m decide.Member) bool {
+		if !slices.Contains(d.Decision.Current, m.Name) {
+			return true
+		}
+		st := m.View.Status
+		return st.ReactorStallMillis > 0 || (st.Reads != instance.ReadsDoubtful && st.Reads != instance.ReadsStale)
+	})
+	failures := make([]error, len(due))
+	d.Host.Concurrently(len(due), func(i int) {
+		st := due[i].View.Status
+		_, failures[i] = d.send(due[i].Name, instance.VouchRequest{BootID: st.BootID, StatusSeq: st.Seq}, vouchTimeout)
+	})
+	for i, err := range failures {
+		if err != nil {
+			d.Host.Failed("let "+due[i].Name+" go on answering reads", err)
+		}
+	}
+}
+
 // updateViewIfSameBoot applies change to the named instance's view, unless the server has restarted. boot is the boot ID
 // of the process that has answered a request.
 func (d Driver) updateViewIfSameBoot(name, boot string, change func(*decide.View)) {

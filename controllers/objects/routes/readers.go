@@ -2,6 +2,7 @@ package routes
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	discoveryv1 "k8s.io/api/discovery/v1"
@@ -40,7 +41,7 @@ func (r readable) keeps(m decide.Member, serves bool, lag time.Duration, now tim
 	last := r[m.Name]
 	switch {
 	case serves:
-		last = servedBy{boot: boot, stale: isStale(lag, last.stale)}
+		last = servedBy{boot: boot, stale: isStale(m.View.Status.Reads, lag, last.stale)}
 	case last.boot != boot:
 		return false
 	case last.lostAt.IsZero():
@@ -50,24 +51,20 @@ func (r readable) keeps(m decide.Member, serves bool, lag time.Duration, now tim
 	return !last.stale && (serves || now.Sub(last.lostAt) < lostLinkKept)
 }
 
-// isStale reports whether a replica's answers are too old for readers. It stays so until its lag has halved, or else a
-// replica near the limit would rewrite the Services at every status.
-func isStale(lag time.Duration, was bool) bool {
-	return lag >= instance.StaleAfter || (was && lag >= instance.StaleAfter/2)
+// isStale reports whether a replica refuses reads, or should: one of 0.8.0 does not judge that itself. It stays so until its
+// lag has halved, or else a replica near the limit would rewrite the Services at every status.
+func isStale(reads instance.ReadVerdict, lag time.Duration, was bool) bool {
+	lags := lag >= instance.StaleAfter || (was && lag >= instance.StaleAfter/2)
+	return reads == instance.ReadsStale || (lags && reads != instance.ReadsAnyAge)
 }
 
 // lagOf is the age of the oldest write that a replica lacks, as the primary has last reported it; 0 if it has not.
-func (k Keeper) lagOf(m decide.Member) (lag time.Duration) {
+func (k Keeper) lagOf(m decide.Member) time.Duration {
+	if slices.Contains(k.Decision.Current, m.Name) {
+		return 0 // the primary's last report may be from long ago
+	}
 	primary, _ := k.Obs.Member(k.Cluster.Status.Primary)
-	if primary.View.Status == nil || m.View.Status == nil {
-		return 0
-	}
-	for _, link := range primary.View.Status.Replicas { // oldest first, so a replica that has reconnected counts by its new link
-		if link.InstanceID == m.View.Status.InstanceID {
-			lag = time.Duration(link.LagMillis) * time.Millisecond
-		}
-	}
-	return lag
+	return decide.Lag(m.View.Status, primary.View.Status)
 }
 
 func isTerminating(m decide.Member) bool {

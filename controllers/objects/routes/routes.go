@@ -64,7 +64,7 @@ func (k Keeper) Sync(ctx context.Context) error {
 	if k.Memory.readable == nil {
 		k.Memory.readable = readable{}
 	}
-	serving := decide.Serving(k.Cluster, k.Obs, k.Now())
+	serving := slices.Concat(decide.Serving(k.Cluster, k.Obs, k.Now()), k.Decision.Current)
 	var backends []desired.Backend
 	for _, m := range k.Obs.Members {
 		primary := m.Name == k.Cluster.Status.Primary

@@ -97,7 +97,7 @@ func divert(c Command, s State, reasons Reason) (v Verdict, diverted bool) {
 // needs the primary.
 func refuseOrDefer(c Command, s State, reasons Reason) Verdict {
 	why := c.Entry.reported(reasons)
-	lacksLease := why&(NoLease|MayBeStale) != 0
+	lacksLease := why&LacksLease != 0
 	// A replica under an operator would answer MOVED with the address of its own shard. That address is a Service,
 	// which may still lead to this server. A client that kept its connection for the address would be redirected
 	// in a circle.
@@ -143,7 +143,7 @@ func refuse(why Reason) Verdict {
 	switch {
 	case why&(AtPrimary|Moved|Unroutable) != 0:
 		return Verdict{Action: Redirect, Reason: why}
-	case why&(wrongInstance|MaxClients) != 0:
+	case why&(wrongInstance|MaxClients|TooOld) != 0: // a reader's pool, too, would keep its connection to the wrong instance
 		return Verdict{Action: Disconnect, Reason: why}
 	}
 	return Verdict{Action: Refuse, Reason: why}

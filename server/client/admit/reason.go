@@ -37,17 +37,21 @@ const (
 	StillLoading                         // the data set is being loaded
 	ScriptBusy                           // a script has run for longer than busy-reply-threshold
 	NoRoleToRead                         // a read, on an instance that has had no role since it started
-	NoCopy                               // a read, on an instance that is still waiting for its first snapshot
+	NoCopy                               // a read, on an instance that has yet to receive the data, or to catch up once
 	MayBeStale                           // a read in quorum mode, while another primary may have newer data
+	TooOld                               // a read, on an instance whose data is not known to be fresh any more
 	MonitorMode                          // a client in MONITOR may not access keys
 	ScriptMayNotWrite                    // a read-only script declares or tries a write
 
-	// The following reasons only make a command wait. NoLease, MayBeStale and NoQuorum can make a command wait, too.
+	// The following reasons only make a command wait. NoLease, MayBeStale, TooOld and NoQuorum can make a command wait, too.
 
 	Pause          // a pause or backpressure
 	PrimaryUnknown // the next primary is not known or not ready yet
 	Growth         // the operator is about to raise maxmemory
 )
+
+// LacksLease are the reasons that pass when a primary's lease is confirmed.
+const LacksLease = NoLease | MayBeStale | TooOld
 
 const (
 	// wrongInstance are the reasons that say that a client has sent a write to an instance which is not the acting
@@ -61,7 +65,7 @@ const (
 	// writeReasons are the reasons for which the server takes no writes.
 	writeReasons = wrongInstance | NoMemory | NoDisk | ReadOnly | NoQuorum | NoReplicas
 	// readReasons are the reasons for which the server's data may be too old to read.
-	readReasons = NoRoleToRead | NoCopy | MayBeStale
+	readReasons = NoRoleToRead | NoCopy | MayBeStale | TooOld
 )
 
 // entries says how each Entry differs from a Request. Every reason that an entry does not waive applies.
@@ -118,7 +122,7 @@ func refusalReasons(c Command, s State) Reason {
 
 // slotReasons returns the reasons that follow from the command's hash slot in a shard. A replica redirects writes, and
 // messages that clients publish, to its primary. The replica serves subscribers itself, and also reads if the client
-// has sent READONLY and the first full resync is complete.
+// has sent READONLY and the data is complete and fresh.
 func slotReasons(c Command, s State) Reason {
 	var forPrimary bool
 	switch {
@@ -127,7 +131,7 @@ func slotReasons(c Command, s State) Reason {
 	case publishes(c.Flags):
 		forPrimary = c.Session&FromShard == 0
 	case c.Class&ForSubscribers == 0:
-		forPrimary = c.Session&ReadsReplicas == 0 || s.Any(Unsynced)
+		forPrimary = c.Session&ReadsReplicas == 0 || s.Any(Unsynced|Unproven|Outdated)
 	}
 	redirectsToPrimary := s.Any(Following) && forPrimary
 	return when(c.Class&NoSlot != 0, Unroutable) | when(c.Class&HeldSlot != 0, SlotHeld) |
@@ -170,8 +174,9 @@ func serverReasons(c Command, s State) Reason {
 		when(s.Any(Loading) && c.Flags&command.Loading == 0, StillLoading) |
 		when(s.Any(Busy) && c.Flags&command.AllowBusy == 0, ScriptBusy) |
 		when(reads && s.Any(Unassigned), NoRoleToRead) | // the data that the instance has loaded may be of any age
-		when(reads && s.Any(Unsynced) && s.Any(Managed), NoCopy) | // nil would say that a key does not exist
-		when(reads && s.Any(Unconfirmed), MayBeStale)
+		when(reads && s.Any(Unproven), NoCopy) | // nil would say that a key does not exist
+		when(reads && s.Any(Unconfirmed), MayBeStale) |
+		when(reads && s.Any(Outdated), TooOld)
 }
 
 // changeReasons returns the reasons for which the server's role, disk or replicas forbid a write, or a published

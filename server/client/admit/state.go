@@ -43,7 +43,9 @@ const (
 	FailingOver     // after FAILOVER, the chosen replica has yet to accept the primary's role
 	ReadOnlyReplica // a replica without an operator, with replica-read-only
 	Stale           // the link to the primary is down, and replica-serve-stale-data is off
-	Unsynced        // an instance of a cluster, or a shard's replica, whose first full resync is not complete
+	Unsynced        // a shard's replica whose first full resync is not complete
+	Unproven        // an instance of a cluster that has no data yet, or knows nothing of its data's age
+	Outdated        // an instance of a cluster that cannot show any more that its data is fresh
 	Loading         // the data set is being loaded
 	Busy            // a script has run for longer than busy-reply-threshold
 	OutOfMemory     // above maxmemory, and eviction has failed
@@ -59,6 +61,9 @@ const (
 
 	// DiskFailing are the states in which the disk keeps a primary from taking writes.
 	DiskFailing = AOFFailed | VolumeFull | SaveFailed
+
+	// MayLag are the states in which another server may have newer data than an instance of a cluster.
+	MayLag = Fenced | Replica | Relay | LeaseExpired
 
 	// notLeading are the states in which its role or lease forbids an instance to add to the replication stream.
 	notLeading = Unassigned | Fenced | Replica | Relay | HandingOver | LeaseExpired

@@ -17,6 +17,8 @@ const (
 		"undo it. Try again when the replicas are back."
 )
 
+const anyAge = " For answers of any age, set replica-serve-stale-data to 'yes'."
+
 // texts are the errors for the reasons. Where Redis has the same reason, the text is that of Redis. Errors about a
 // write to the wrong instance begin with READONLY, which makes clients drop the connection and look for the primary
 // again.
@@ -37,7 +39,8 @@ var texts = map[Reason]command.ReplyError{
 	LinkDown:     "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.",
 	StillLoading: ErrLoading,
 	NoRoleToRead: "MASTERDOWN This instance has not been given a role since it started, so its data may be old.",
-	NoCopy:       "MASTERDOWN This instance has not received the data yet. Try again when its first full resync is complete.",
+	NoCopy:       "MASTERDOWN This instance has not received the current data yet. Try again when it has caught up." + anyAge,
+	TooOld:       "MASTERDOWN This instance is too far behind, or cannot show that it is not. Connect again to reach another." + anyAge,
 	MayBeStale:   "MASTERDOWN Another instance may be the primary by now, and have newer data. Connect again to reach the primary.",
 	// A client in MONITOR counts as a replica, as in Redis: the client could not tell replies from the commands that it
 	// is shown.

@@ -35,6 +35,8 @@ func (f *Feed) learnCapability(name string) {
 		f.fieldTimes = timesAsRedis
 	case replication.ReadsAllDialects:
 		f.fieldTimes = timesInAnyManner
+	case replication.TellsFreshness:
+		f.wantsFreshness = true
 	case replication.DropsFieldTTLs:
 		f.fieldTimes = timesUnwanted
 	}

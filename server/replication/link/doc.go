@@ -46,6 +46,7 @@
 //	writes.go    where the last write ends, as opposed to heartbeats
 //	drain.go     before a new epoch: applying what the old primary has already sent
 //	stream_clock.go  the primary's timestamps in the stream
+//	freshness.go  what a primary tells its replicas about the age of their data
 //	archiver.go  a follower that is no replica
 //	ancestry.go  the chain of histories, and the guard against a full resync from an unrelated one
 //	status.go    status reporting

@@ -47,16 +47,17 @@ type Feed struct {
 	out  compression.Socket // conn, or frames before that
 
 	// What the replica has said before PSYNC.
-	port       int
-	ip         string
-	eof        bool
-	psync2     bool
-	rdbOnly    bool
-	archiver   bool // it holds no data, and counts for nothing
-	fieldTimes fieldTimes
-	offer      compression.Offer
-	noData     bool               // rdb-filter-only excludes all data that exists here
-	hello      *replication.Hello // of an instance of our cluster; nil otherwise
+	port           int
+	ip             string
+	eof            bool
+	psync2         bool
+	wantsFreshness bool // see replication.TellsFreshness
+	rdbOnly        bool
+	archiver       bool // it holds no data, and counts for nothing
+	fieldTimes     fieldTimes
+	offer          compression.Offer
+	noData         bool               // rdb-filter-only excludes all data that exists here
+	hello          *replication.Hello // of an instance of our cluster; nil otherwise
 
 	attached bool
 	resynced bool // the link has begun with a full resync

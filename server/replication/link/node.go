@@ -38,6 +38,8 @@ type Node struct {
 
 	// Guard protects the data from a primary outside the cluster; nil: any full resync is taken.
 	Guard Guard
+	// Freshness is nil unless an operator manages this server.
+	Freshness Freshness
 	// WallClock returns the Unix time in milliseconds; nil: this server writes no timestamps.
 	WallClock func() int64
 	// SnapshotSize estimates the bytes of a snapshot; nil: a replica that can continue always does.

@@ -193,7 +193,11 @@ func (f *Feed) hear(epoch, id string) (reply, refusal string) {
 		return "", "STALEEPOCH " + strconv.FormatUint(ours, 10)
 	}
 	f.hello = &replication.Hello{Epoch: theirs, InstanceID: id}
-	return "OK " + replication.SpellLineage(n.leadersHistory(), n.Offset()), ""
+	reply = "OK " + replication.SpellLineage(n.leadersHistory(), n.Offset())
+	if f.wantsFreshness && n.Freshness != nil {
+		reply += replication.SpellFreshness(n.Freshness.Left(n.Clock.Now()))
+	}
+	return reply, ""
 }
 
 // leadersHistory is the stream's history as the server knows it that writes the stream. A former primary that takes

@@ -71,7 +71,9 @@ func (n *Node) heartbeat() []byte {
 	if !n.stamps() {
 		return replication.Ping
 	}
-	n.advanceTime(false)
+	if n.time.last == 0 || !n.mayBeReplaced() {
+		n.advanceTime(false)
+	}
 	return streamclock.Append(n.time.scratch[:0], n.time.last)
 }
 

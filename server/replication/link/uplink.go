@@ -80,7 +80,9 @@ type Uplink struct {
 	in         []byte // received and not consumed, before the stream
 	out        []byte // to be sent; usually empty
 	copy       fullCopy
-	stream     *applied // not nil while streaming
+	stream     *applied  // not nil while streaming
+	question   *question // nil: none is open
+	dialedAt   time.Duration
 	heardAt    time.Duration
 	promised   bool // the primary has begun a full copy for this attempt
 	// primaryHad is the end of the primary's stream when this link began; -1: the primary
@@ -150,7 +152,7 @@ func (u *Uplink) dialed(socket Socket, err error) {
 		return
 	}
 	u.phase, u.offered = greeting, u.offer()
-	u.heardAt = u.node.Clock.Now()
+	u.heardAt, u.dialedAt = u.node.Clock.Now(), u.node.Clock.Now()
 	u.handshake, u.primaryHad = replication.NewHandshake(u.introduction()), -1
 	u.send(u.handshake.Start())
 	u.node.Host.Changed()
@@ -166,6 +168,9 @@ func (u *Uplink) introduction() replication.Introduction {
 		Hello: u.via.Hello, ID: "?", Next: -1, Failover: u.via.TakeOver != nil,
 		Compression: u.offered.Capability(),
 		FrameFormat: u.offered.FormatCapability(),
+	}
+	if n.Freshness != nil && in.Hello != nil {
+		in.Freshness = replication.TellsFreshness
 	}
 	if login := u.via.Login; login != nil {
 		in.User, in.Password = login.User, login.Password
@@ -242,6 +247,10 @@ func (u *Uplink) greet() {
 			}
 			u.node.Logger.Noticef("Full resync from master: %s:%d", step.ID, step.Offset)
 			u.promised = true
+			if u.via.Hello == nil { // a server outside the cluster names its offset only here
+				history := replication.NewHistory(step.ID)
+				u.tellFreshness(replication.Lineage{History: history, End: step.Offset, FreshFor: replication.NoLimit})
+			}
 			u.copy = fullCopy{id: step.ID, offset: step.Offset, peer: u.handshake.Peer}
 			u.tookOver()
 		case replication.TransferBegin:
@@ -261,6 +270,7 @@ func (u *Uplink) greet() {
 func (u *Uplink) tookOver() {
 	if peer := u.handshake.Peer; peer != nil && u.to.Source == nil {
 		u.primaryHad, u.primaryHistory = peer.End, peer.History
+		u.tellFreshness(*peer)
 	}
 	if tell := u.to.TakeOver; tell != nil {
 		u.to.TakeOver = nil
@@ -306,6 +316,7 @@ func (u *Uplink) close() {
 		u.socket.Close()
 		u.socket = nil
 	}
+	u.endQuestion()
 	stop(&u.moreFrames)
 	u.frames, u.resting = nil, false
 	u.copy.abandon()

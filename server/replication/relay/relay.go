@@ -271,6 +271,23 @@ func (r *Relay) watchSource(ctx context.Context, f *followed) {
 	})
 }
 
+// Lag implements freshness.Origin.
+func (r *Relay) Lag() (lag time.Duration, known bool) {
+	if r.followed == nil {
+		return 0, false
+	}
+	own := standby.Own{ID: r.node.History().ID, Offset: r.node.Offset()}
+	return r.followed.source.Lag(own, r.host.Elapsed())
+}
+
+// StaleAfter implements freshness.Origin. A standby has a limit of its own, because its source is far away.
+func (r *Relay) StaleAfter() time.Duration {
+	if r.IsStandby() {
+		return time.Duration(r.host.Config().StandbyStaleAfter) * time.Second
+	}
+	return instance.StaleAfter
+}
+
 func (r *Relay) standbyState(f *followed) instance.StandbyState {
 	own := standby.Own{Empty: true}
 	if r.node.Whole() {

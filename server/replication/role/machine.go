@@ -245,6 +245,12 @@ func (m *Machine) StatusMade(now time.Duration) uint64 {
 	return m.statusSeq
 }
 
+// MadeAt returns when this process made a status; known is false for that of another process, or one that is forgotten.
+func (m *Machine) MadeAt(status Basis) (at time.Duration, known bool) {
+	at, known = m.statuses.madeAt(status.Seq)
+	return at, known && status.BootID == m.bootID
+}
+
 // RenewLease is how the operator says "I have seen your status seq, and until then I had
 // not replaced you". The lease counts from when that status was made. An unknown or
 // forgotten number grants nothing and is no error, because the next renewal will name a
@@ -259,8 +265,8 @@ func (m *Machine) RenewLease(epoch uint64, decidedOn Basis) Result {
 	if r := m.primaryOf(epoch); !r.Accepted() {
 		return r
 	}
-	madeAt, known := m.statuses.madeAt(decidedOn.Seq)
-	if !known || decidedOn.BootID != m.bootID {
+	madeAt, known := m.MadeAt(decidedOn)
+	if !known {
 		return Result{Outcome: Unchanged}
 	}
 	m.lease.grant(madeAt)

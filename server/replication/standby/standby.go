@@ -126,16 +126,24 @@ func (t *Tracker) Obstacle(own Own, discard string) (why string, diverged bool) 
 	return "its data is not known to contain this cluster's", true
 }
 
-// State is how far the instance is behind at now.
-func (t *Tracker) State(own Own, now time.Duration) (st instance.StandbyState) {
+// Lag is how long before now the source last had nothing that the instance lacks.
+func (t *Tracker) Lag(own Own, now time.Duration) (lag time.Duration, known bool) {
 	for i, s := range slices.Backward(t.ahead) {
 		if s.id == own.ID && s.offset <= own.Offset {
 			t.reached, t.ahead = &s, t.ahead[i+1:]
 			break
 		}
 	}
-	if t.reached != nil {
-		st.LagMillis = new(max(0, now-t.reached.asked).Milliseconds())
+	if t.reached == nil {
+		return 0, false
+	}
+	return max(0, now-t.reached.asked), true
+}
+
+// State is how far the instance is behind at now.
+func (t *Tracker) State(own Own, now time.Duration) (st instance.StandbyState) {
+	if lag, known := t.Lag(own, now); known {
+		st.LagMillis = new(lag.Milliseconds())
 	}
 	if t.last != nil && t.last.Stream.ID == own.ID {
 		st.LagBytes = new(max(0, t.last.Offset-own.Offset))

@@ -129,6 +129,7 @@ func (a *API) paths() http.Handler {
 	mux.HandleFunc(instance.PathCheck, only(http.MethodPost, accept(a, compare)))
 	mux.HandleFunc(instance.PathRecord, only(http.MethodPost, accept(a, record)))
 	mux.HandleFunc(instance.PathSlotOrder, only(http.MethodPost, accept(a, kind[instance.SlotOrder]{})))
+	mux.HandleFunc(instance.PathVouch, only(http.MethodPost, accept(a, kind[instance.VouchRequest]{})))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, http.StatusNotFound, &instance.Error{Code: instance.CodeInvalidRequest, Message: fmt.Sprintf("no such path: %.100q", r.URL.Path)})
 	})

@@ -227,7 +227,10 @@ func (r *Record) readerError() *Violation {
 		if q.Client != Reader || q.Outcome == Answered {
 			continue
 		}
-		isCause := func(f Fault) bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }
+		isStale := strings.HasPrefix(q.Error, "MASTERDOWN") // a replica that lags refuses reads before the Service has dropped it
+		isCause := func(f Fault) bool {
+			return !f.Planned && (f.Silences || len(f.Impairs) > 0 || (isStale && len(f.Lags) > 0))
+		}
 		if !r.anyFault(r.blameBegins(q.Sent, blameLasts), q.Ended, isCause) {
 			return broken(NoHanging, q.Ended, "a reader got an error, although no instance was impaired: %s", q.Error)
 		}
