@@ -99,6 +99,9 @@ func (j *job) run(ctx context.Context) error {
 		if err := j.copyFunctions(ctx, shard); err != nil {
 			return err
 		}
+		if err := j.warnOfBlessed(ctx, shard); err != nil {
+			return err
+		}
 	}
 	if j.Prune {
 		if err := j.prune(ctx); err != nil {

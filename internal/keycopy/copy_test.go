@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/lockstep-db/lockstep/server/servertest"
+	"github.com/lockstep-db/lockstep/test/rig"
 )
 
 func TestMain(m *testing.M) { servertest.Main(m) }
@@ -163,6 +164,25 @@ func TestAReplicaWithoutDataPrunesNothing(t *testing.T) {
 	from.Client(t).Must("OK", "ACL", "SETUSER", "default", "-info")
 	fails(t, o, "nothing is pruned")
 	target.Must("1", "DBSIZE")
+}
+
+func TestACopyOfAReplicaThatHasLostItsPrimaryIsNotKnownToBeWhole(t *testing.T) {
+	primary := servertest.Start(t, "--repl-diskless-sync-delay", "0")
+	fill(primary.Client(t), 1, 1)
+	from := servertest.Start(t, "--replicaof", "127.0.0.1", fmt.Sprint(primary.Port))
+	from.Client(t).AwaitInfo("replication", "master_link_status", "up")
+	primary.Stop(t)
+	from.Client(t).AwaitInfo("replication", "master_link_status", "down")
+	fails(t, Options{From: from.Addr, To: servertest.Start(t).Addr}, "has lost its primary")
+	succeeds(t, Options{From: from.Addr, To: servertest.Start(t).Addr, BestEffort: true})
+}
+
+func TestACopyFromTheNewestRedisDropsNoProtectionUnnoticed(t *testing.T) {
+	from := servertest.StartBinary(t, rig.Peer(t, "redis812"))
+	from.Client(t).Must("OK", "SET", "precious", "1")
+	succeeds(t, Options{From: from.Addr, To: servertest.Start(t).Addr})
+	from.Client(t).Must("1", "BLESS", "SET", "precious", "NO-EVICT")
+	fails(t, Options{From: from.Addr, To: servertest.Start(t).Addr}, "BLESS protects 1 keys")
 }
 
 func TestTheComparisonTellsLossFromNewWrites(t *testing.T) {

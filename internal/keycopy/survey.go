@@ -95,7 +95,7 @@ func (j *job) admit(shard *end, targets []*end) error {
 	case keys == 0, state["master_link_down_since_seconds"] == "-1", state["master_sync_in_progress"] == "1":
 		return fmt.Errorf("%v is a replica that has no copy of its primary: name the primary, or wait for master_link_status:up. If what it has is all that is left, send it REPLICAOF NO ONE", shard)
 	default:
-		j.warn("%v is a replica that has lost its primary, and may lack the last writes", shard)
+		j.warnOfGap("%v is a replica that has lost its primary, and may lack the last writes", shard)
 	}
 	return nil
 }
