@@ -93,7 +93,8 @@ func (a *Accounts) Init(host Host, commands *command.Table, log link.Logger) err
 		a.Replace(loaded)
 	}
 	if cfg.Requirepass != "" && a.Default().Enabled() && a.Default().NoPass() {
-		a.log.Warningf("requirepass has no effect, and anybody can log in: the user default is declared with nopass")
+		return errors.New("requirepass is set, but the user default is declared with nopass, so anybody could log in: " +
+			"give that user the password in place of nopass, or remove requirepass")
 	}
 	return nil
 }

@@ -595,3 +595,11 @@ func TestALoadDisconnectsOnlyWhoLosesAChannel(t *testing.T) {
 		}
 	}
 }
+
+// The server only warned, and let everybody in. ACL SAVE and CONFIG REWRITE leave such a line from before there was a password.
+func TestRequirepassBesideADefaultUserWithoutAPasswordEndsTheStart(t *testing.T) {
+	err := servertest.TryStart(t, "--requirepass", "secret", "--user", "default", "on", "nopass", "~*", "+@all")
+	if err == nil || !strings.Contains(err.Error(), "anybody could log in") {
+		t.Errorf("the start ends with %v", err)
+	}
+}
