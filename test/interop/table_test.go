@@ -3,7 +3,9 @@ package interop
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -51,25 +53,48 @@ func (b *bridgeTable) equal(version string, follows, fieldTimes bool) {
 }
 
 func (b *bridgeTable) write(t *testing.T) {
-	if len(b.rows) < len(bridged) {
-		t.Fatalf("%d of %d servers are here: the table would lack the others", len(b.rows), len(bridged))
-	}
 	page, err := os.ReadFile(*tableFile)
 	if err != nil {
 		t.Fatal(err)
 	}
 	before, rest, ok := strings.Cut(string(page), tableBegin)
-	_, after, ok2 := strings.Cut(rest, tableEnd)
+	old, after, ok2 := strings.Cut(rest, tableEnd)
 	if !ok || !ok2 {
 		t.Fatalf("%s has no place for the table", *tableFile)
 	}
-	lines := []string{}
-	for version, row := range b.rows {
-		lines = append(lines, fmt.Sprintf("| %s | %s | %s |\n", version, row[0], row[1]))
-	}
-	slices.Sort(lines)
-	table := "| server | Lockstep follows it | it follows Lockstep |\n|---|---|---|\n" + strings.Join(lines, "")
+	table := b.merged(old)
 	if err := os.WriteFile(*tableFile, []byte(before+tableBegin+table+tableEnd+after), 0o644); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// tableRow finds a row, its product, and the two numbers of its series.
+var tableRow = regexp.MustCompile(`(?m)^\| (\w+) (\d+)\.(\d+)\..*\n`)
+
+// merged returns the table with the rows of this run in the place of those of the same series. The rows of servers that
+// this machine lacks stay, and so do those of servers that were tried in one direction only.
+func (b *bridgeTable) merged(old string) string {
+	for version, row := range b.rows {
+		if row[0] != "" && row[1] != "" {
+			old += fmt.Sprintf("| %s | %s | %s |\n", version, row[0], row[1])
+		}
+	}
+	bySeries := map[string]string{}
+	for _, row := range tableRow.FindAllStringSubmatch(old, -1) {
+		bySeries[fmt.Sprintf("%s %3s %3s", row[1], row[2], row[3])] = row[0] // 8.12 comes after 8.8
+	}
+	table := "| server | Lockstep follows it | it follows Lockstep |\n|---|---|---|\n"
+	for _, series := range slices.Sorted(maps.Keys(bySeries)) {
+		table += bySeries[series]
+	}
+	return table
+}
+
+func TestTheTableKeepsServersThatWereNotTried(t *testing.T) {
+	table := bridgeTable{rows: map[string][2]string{"Redis 8.8.1": {"equal", "equal"}, "Valkey 9.1.3": {"equal", ""}}}
+	const kept = "| Redis 8.12.2 | a | b |\n| Valkey 9.1.2 | a | b |\n"
+	got := table.merged(kept + "| Redis 8.8.0 | a | b |\n")
+	if !strings.HasSuffix(got, "|---|\n| Redis 8.8.1 | equal | equal |\n"+kept) {
+		t.Error(got)
 	}
 }
