@@ -47,7 +47,7 @@ func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
 	} else {
 		o.Standby = &instance.StandbyTerms{Discard: p.Cluster.Spec.Standby.DiscardHistory}
 	}
-	o.WithinMaxmemory = p.Cluster.Spec.Autoscaling != nil
+	o.WithinMaxmemory, o.AllowFull = p.Cluster.Spec.Autoscaling != nil, spec.AllowFull
 	settings, err := json.Marshal(o)
 	if err != nil {
 		return nil, fmt.Errorf("encode origin: %w", err)

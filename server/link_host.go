@@ -1,6 +1,7 @@
 package server
 
 import (
+	"strings"
 	"time"
 
 	"github.com/lockstep-db/lockstep/server/client/pause"
@@ -104,4 +105,11 @@ func (h linkHost) QuorumChanged() {
 	o.Rehook()
 }
 
-func (h linkHost) HasUser(name string) bool { return h.s.users.Find(name) != nil }
+// CompareUser implements relay.Host.
+func (h linkHost) CompareUser(name, rules string) (exists, sameRules bool, hashes []string) {
+	u := h.s.users.Find(name)
+	if u == nil {
+		return false, false, nil
+	}
+	return true, h.s.users.Permits(u, strings.Fields(rules)), u.Passwords()
+}

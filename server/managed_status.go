@@ -79,6 +79,9 @@ func sameStanding(a, b *instance.Status) bool {
 		!a.Shard.SameStanding(b.Shard) || !a.Check.SameStanding(b.Check) {
 		return false
 	}
+	if a.Origin != nil && b.Origin != nil && a.Origin.SourceFull != b.Origin.SourceFull {
+		return false
+	}
 	if a.Flush != b.Flush || a.Reads != b.Reads {
 		return false
 	}

@@ -27,6 +27,8 @@ type StreamTrial struct {
 	Loaded func()
 	// Executed gets each command as it was sent, and its size in bytes.
 	Executed func(args [][]byte, size int)
+	// MayBuffer, unless nil, is asked before a large command takes so many bytes beside the data. Its error ends the run.
+	MayBuffer func(bytes int) error
 	// Failed gets each command whose failure would have stopped a replica. The reason may name keys.
 	Failed func(command, reason string)
 	// Visit borrows the data at the end, expired keys included, and may change it. The stream has selected db there.
@@ -91,6 +93,11 @@ func (r *recordedStream) turn(ctx context.Context) {
 func (r *recordedStream) executePiece() error {
 	buffer := r.pending
 	if cap(buffer)-len(buffer) < recordedPiece { // room for all of a large argument, or its earlier buffers stay as garbage
+		if need := r.parser.Need(); need > recordedPiece && r.MayBuffer != nil {
+			if err := r.MayBuffer(need); err != nil {
+				return err
+			}
+		}
 		buffer = slices.Grow(buffer, max(0, r.parser.Need()-len(buffer))+2*recordedPiece)
 	}
 	n, err := r.Stream.Read(buffer[len(buffer) : len(buffer)+recordedPiece])

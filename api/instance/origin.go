@@ -23,6 +23,8 @@ type Origin struct {
 	// WithinMaxmemory keeps the link down while the Origin has more data than maxmemory, which a follower would otherwise
 	// ignore until it is OOM-killed.
 	WithinMaxmemory bool `json:"withinMaxmemory,omitempty"`
+	// AllowFull lets the link begin although the Origin's maxmemory has no room for a backlog.
+	AllowFull bool `json:"allowFull,omitempty"`
 }
 
 // OriginTLS says how to encrypt the links to an Origin.
@@ -62,6 +64,8 @@ type OriginState struct {
 	// Origin.WithinMaxmemory. SourceTooLarge: the link is down for that reason.
 	SourceBytes    int64 `json:"sourceBytes,omitempty"`
 	SourceTooLarge bool  `json:"sourceTooLarge,omitempty"`
+	// SourceFull says how the link would harm the Origin, and is held back for that; empty when it is not. See Origin.AllowFull.
+	SourceFull string `json:"sourceFull,omitempty"`
 	// Standby is zero without Origin.Standby.
 	Standby StandbyState `json:"standby,omitzero"`
 }

@@ -24,7 +24,7 @@ const DefaultUser = "default"
 
 // UserSpec is a user of the cluster.
 //
-// +kubebuilder:validation:XValidation:rule="self.name == 'default' || has(self.passwordSecret)",message="users: passwordSecret is missing: name a Secret of this namespace and the key in it that holds the user's password"
+// +kubebuilder:validation:XValidation:rule="self.name == 'default' || has(self.passwordSecret) || has(self.passwordHashSecret)",message="users: passwordSecret is missing: name a Secret of this namespace and the key in it that holds the user's password"
 // +kubebuilder:validation:XValidation:rule="self.name != 'default' || !has(self.passwordSecret)",message="users: the password of user default is in the Secret NAME-app: change it there, and leave passwordSecret out; spec.passwordSecret names another Secret for it"
 type UserSpec struct {
 	// name with which the user logs in. An entry "default" changes the rules of the user
@@ -38,6 +38,11 @@ type UserSpec struct {
 	// password there works from the first login with it.
 	// +optional
 	PasswordSecret *corev1.SecretKeySelector `json:"passwordSecret,omitempty"`
+
+	// passwordHashSecret is a Secret and the key in it that holds SHA-256 hashes of further passwords, in hexadecimal and
+	// with spaces between them, as ACL LIST shows them after #. It lets the users of a migrated server keep their passwords.
+	// +optional
+	PasswordHashSecret *corev1.SecretKeySelector `json:"passwordHashSecret,omitempty"`
 
 	// rules say which commands, keys and channels the user may use, as in ACL SETUSER:
 	// "~cache:* +@read +@write -@dangerous".

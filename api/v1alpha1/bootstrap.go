@@ -116,6 +116,10 @@ type OriginSpec struct {
 	// +kubebuilder:validation:Enum=Accepted
 	// +optional
 	Plaintext Plaintext `json:"plaintext,omitempty"`
+	// allowFull follows the server even if its maxmemory has no room for the replication backlog that it then creates,
+	// so that it evicts keys or refuses writes.
+	// +optional
+	AllowFull bool `json:"allowFull,omitempty"`
 }
 
 // OriginTLSSpec says how to encrypt the links to a server outside the cluster.

@@ -11,6 +11,7 @@ const (
 	ReasonWaitingForSource = "WaitingForSource"
 	ReasonHistoryDiverged  = "HistoryDiverged"
 	ReasonPasswordRefused  = "PasswordRefused"
+	ReasonSourceFull       = "SourceFull"
 )
 
 // PhaseStandby is the phase of a standby whose instances are all ready.

@@ -2057,6 +2057,11 @@ func (in *UserSpec) DeepCopyInto(out *UserSpec) {
 		*out = new(v1.SecretKeySelector)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.PasswordHashSecret != nil {
+		in, out := &in.PasswordHashSecret, &out.PasswordHashSecret
+		*out = new(v1.SecretKeySelector)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.Databases != nil {
 		in, out := &in.Databases, &out.Databases
 		*out = make([]int32, len(*in))

@@ -18,12 +18,14 @@ import (
 	"github.com/lockstep-db/lockstep/internal/archive/archiver"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/cloud"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/uplink"
 	"github.com/lockstep-db/lockstep/internal/serverflags"
 )
 
 type runFlags struct {
 	sources             []string
 	tls                 serverflags.TLS
+	consent             uplink.Consent
 	namespace           string
 	to, archive, backup string
 	store               cloud.Options
@@ -48,6 +50,7 @@ func newRunCommand() *cobra.Command {
 	f.StringArrayVar(&r.sources, "source", nil,
 		"redis[s]://[USER[:PASSWORD]@]HOST[:PORT]; repeat it for fallbacks. The password may be in $"+serverflags.SourcePassword)
 	r.tls.Register(cmd, "source")
+	serverflags.RegisterConsent(cmd, &r.consent)
 	f.StringVar(&r.namespace, control.FlagNamespace, os.Getenv(control.EnvNamespace), "record this as the source's namespace")
 	f.StringVar(&r.to, control.FlagTo, "", "the location to write")
 	f.StringVar(&r.archive, control.FlagArchive, "default", "the archive within the location; one for each data set")

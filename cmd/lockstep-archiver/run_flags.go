@@ -15,7 +15,7 @@ import (
 )
 
 func (r *runFlags) parse() (o archiver.Options, a control.Assignment, err error) {
-	o = archiver.Options{Interval: r.interval, Namespace: r.namespace, SourceTLS: r.tls.Config}
+	o = archiver.Options{Interval: r.interval, Namespace: r.namespace, SourceTLS: r.tls.Config, Consent: r.consent}
 	if r.interval < 100*time.Millisecond || r.interval > 24*time.Hour {
 		return o, a, fmt.Errorf("--interval is %v: want 100ms to 24h", r.interval)
 	}

@@ -135,6 +135,8 @@ func (ds dataSource) cutoverObstacle(mode instance.CutoverMode) obstacle {
 		return noFollower
 	case (ds.originRefusal() != "" || ds.originRefusesPassword()) && (st.Origin.Refusal != "" || ds.originLinked()):
 		return originNeedsAPerson
+	case ds.originIsFull():
+		return originNeedsAPerson
 	case st.Upstream.State == instance.LinkSyncing:
 		return resyncingFromOrigin
 	case !ds.originLinked():
@@ -249,4 +251,10 @@ func (ds dataSource) outlivedOrigin(m Member) bool {
 	id, own := st.History.ReplicationID, lineage.Copy{History: lineage.FromStream(st.History.Stream(), *st.Offset)}
 	return id != ps.History.ReplicationID && id != ds.cluster.Spec.Bootstrap.DiscardHistory &&
 		!lineage.Judge(own, lineage.FromStream(ps.History.Stream(), *ps.Offset)).MayGiveWay()
+}
+
+// originIsFull reports whether the primary holds its link back, because the origin has no room for a backlog.
+func (ds dataSource) originIsFull() bool {
+	origin, _ := Followed(ds.cluster)
+	return ds.followsNow() && ds.primary.View.Status.Origin.SourceFull != "" && !origin.AllowFull
 }

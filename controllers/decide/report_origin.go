@@ -30,7 +30,7 @@ func (rp report) bootstrapAfter() *v1alpha1.BootstrapStatus {
 func (rp report) originProblems() (all []Problem) {
 	origin, field := Followed(rp.cluster)
 	st := rp.primary.View.Status
-	keep := "force its promotion"
+	keep, originField := "force its promotion", field
 	if rp.facts.movesIn() {
 		field, keep = "spec.bootstrap", "remove spec.bootstrap"
 	}
@@ -39,6 +39,11 @@ func (rp report) originProblems() (all []Problem) {
 			"replication from %s has stopped, because %s. To keep this cluster's data, %s. "+
 				"To discard that data, save what you need, then set %s.discardHistory to %s",
 			originAddress(origin), why, keep, field, st.History.ReplicationID)})
+	}
+	if rp.source.originIsFull() {
+		all = append(all, Problem{v1alpha1.ReasonSourceFull, fmt.Sprintf(
+			"replication from %s has not begun, because %s. Raise its maxmemory, lower its repl-backlog-size, or set %s.allowFull",
+			originAddress(origin), st.Origin.SourceFull, originField)})
 	}
 	if rp.source.originRefusesPassword() {
 		secret := origin.PasswordSecret

@@ -1,7 +1,7 @@
 // Package needs finds what the applications of a Redis or Valkey rely on, and replication does not carry: directives and
 // users. The trial, lockstep-copy -check and the cutover all ask and compare here, so that they cannot disagree.
 //
-// It opens no connection, and changes nothing at the source. No result has a password or the hash of one.
+// It opens no connection, and changes nothing at the source. Only Needs.Hashes gives the hashes of passwords away.
 package needs
 
 import (
@@ -20,6 +20,9 @@ type Ask func(words ...string) ([]string, error)
 // Permissions are the ACL rules with which Read sees everything.
 const Permissions = "+info +config|get +acl|list"
 
+// CutoverPermissions are what a cutover needs beyond them, and beyond replication.
+const CutoverPermissions = "+client +config|set"
+
 // Options is what no server tells about its clients.
 const Options = "the options of commands, which no server counts: docs/reference/differences.md lists what differs"
 
@@ -30,6 +33,9 @@ type Needs struct {
 	Maxmemory int64             `json:"maxmemory,omitempty"` // bytes; 0: none, or unknown
 	Users     []User            `json:"users,omitempty"`
 	Unseen    []string          `json:"unseen,omitempty"` // what the source has refused to show, each with its remedy
+	Open      bool              `json:"open,omitempty"`   // the default user needs no password
+
+	defaultHashes []string // of the default user, who is among Users only with other rules than the standard ones
 }
 
 // Read asks the source. What it refuses to show is no error, but is listed in Unseen.
@@ -71,7 +77,8 @@ func (n Needs) CacheBytes() int64 {
 // Cluster is the side that takes over.
 type Cluster struct {
 	Directives map[string]string // as CONFIG GET has them
-	HasUser    func(name string) bool
+	// User compares a user of the cluster with rules; exists is false if there is none of that name.
+	User func(name, rules string) (exists, sameRules bool, hashes []string)
 }
 
 // Differences names what would give applications other results in the cluster, each with its remedy.
@@ -84,18 +91,5 @@ func (n Needs) Differences(c Cluster) (all []string) {
 			all = append(all, fmt.Sprintf("%s is %.60q there and %.60q here: set it in spec.config", s.name, theirs, ours))
 		}
 	}
-	var missing []string
-	for _, u := range n.Users {
-		if !c.HasUser(u.Name) {
-			missing = append(missing, fmt.Sprintf("%.64q", u.Name))
-		}
-	}
-	const named = 10 // a condition's message has to stay short
-	if len(missing) > named {
-		missing = append(missing[:named], fmt.Sprintf("and %d more", len(missing)-named))
-	}
-	if len(missing) > 0 {
-		all = append(all, "users exist only there ("+strings.Join(missing, ", ")+"): add them to spec.users")
-	}
-	return all
+	return append(all, n.userDifferences(c)...)
 }

@@ -1,7 +1,9 @@
 package needs
 
 import (
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -40,8 +42,9 @@ func TestTheSpecHasWhatTheDefaultsLack(t *testing.T) {
 	n, err := Read(source(cache, users))
 	want := []string{
 		`config: {maxmemory-policy: "allkeys-lru", notify-keyspace-events: "xE", databases: "21", timeout: "300"}`,
-		"users:  # create the Secret users with their passwords, which the source does not tell",
-		`- {name: "jobs@shop", rules: "~queue:* -@all +@list", passwordSecret: {name: users, key: "jobs_shop"}}`,
+		"# access: Open  # the source needs no password; without this line, give clients the one in NAME-app",
+		"users:",
+		`- {name: "jobs@shop", rules: "~queue:* -@all +@list", passwordSecret: {name: users, key: "jobs_ashop"}}  # create that Secret`,
 	}
 	if got := n.Spec(21); err != nil || !slices.Equal(got, want) || n.CacheBytes() != 1000 || len(n.Unseen) > 0 {
 		t.Errorf("got %q, %v, %+v", got, err, n)
@@ -49,7 +52,7 @@ func TestTheSpecHasWhatTheDefaultsLack(t *testing.T) {
 }
 
 func TestTheStandardsAreTheServersDefaults(t *testing.T) {
-	n, err := Read(source(config.Default().Values(), users[:1]))
+	n, err := Read(source(config.Default().Values(), []string{"user default on #ab ~* &* +@all"}))
 	if spec := n.Spec(16); err != nil || len(spec) > 0 || len(n.Settings) != len(settings) {
 		t.Errorf("got %q, %v, %v", spec, err, n.Settings)
 	}
@@ -57,14 +60,18 @@ func TestTheStandardsAreTheServersDefaults(t *testing.T) {
 
 func TestOnlyWhatChangesResultsIsADifference(t *testing.T) {
 	n, _ := Read(source(cache, users))
-	c := Cluster{Directives: config.Default().Values(), HasUser: func(string) bool { return false }}
+	c := Cluster{Directives: config.Default().Values(), User: having(false, false)}
 	got := n.Differences(c)
 	if len(got) != 3 || !strings.Contains(got[0], "allkeys-lru") || !strings.Contains(got[1], `"xE"`) ||
 		!strings.Contains(got[2], "jobs@") {
 		t.Errorf("with the defaults: %q", got)
 	}
 	c.Directives[policy], c.Directives["notify-keyspace-events"], c.Directives[databases] = "allkeys-lru", "AKE", "32"
-	c.HasUser = func(string) bool { return true }
+	c.User = having(true, false, "ab")
+	if got := n.Differences(c); len(got) != 2 || !strings.Contains(got[0], "other permissions") || !strings.Contains(got[1], "passwords") {
+		t.Errorf("with another user of that name: %q", got)
+	}
+	c.User = having(true, true, "ab", "5e88")
 	if got := n.Differences(c); len(got) > 0 {
 		t.Errorf("with more than is needed: %q", got)
 	}
@@ -97,5 +104,31 @@ func TestAClusterMayEvictUnlessTheSourceRefusesWritesWhenFull(t *testing.T) {
 		if got := n.Differences(c); len(got) != want {
 			t.Errorf("with maxmemory %d: %q", maxmemory, got)
 		}
+	}
+}
+
+func having(exists, sameRules bool, hashes ...string) func(string, string) (bool, bool, []string) {
+	return func(string, string) (bool, bool, []string) { return exists, sameRules, hashes }
+}
+
+func TestOnlyTheSecretHasTheHashes(t *testing.T) {
+	listed := []string{"user default on #d0d0 ~* &* +@all", "user a_b on #a1a1 #b2b2 ~* +get", "user free on nopass ~* +get"}
+	n, _ := Read(source(nil, listed))
+	wantSpec := []string{
+		"users:",
+		`- {name: "a_b", rules: "~* +get", passwordHashSecret: {name: old, key: "a__b"}}`,
+		`- {name: "free", rules: "~* +get", passwordSecret: {name: users, key: "free"}}  # create that Secret`,
+		`- {name: "default", rules: "~* &* +@all", passwordHashSecret: {name: old, key: "default"}}`,
+	}
+	if got := n.SpecWithHashes(1, "old"); !slices.Equal(got[len(got)-len(wantSpec):], wantSpec) {
+		t.Errorf("the spec is %q", got)
+	}
+	if got := n.Hashes(); !slices.Equal(got, []string{`"a__b": "a1a1 b2b2"`, `"default": "d0d0"`}) {
+		t.Errorf("the Secret has %q", got)
+	}
+	encoded, err := json.Marshal(n)
+	shown := fmt.Sprint(string(encoded), n.Spec(1), n.Differences(Cluster{User: having(true, true)}), n.Anonymous().Hashes())
+	if err != nil || strings.Contains(shown, "a1a1") || strings.Contains(shown, "d0d0") {
+		t.Errorf("a hash is in %s (%v)", shown, err)
 	}
 }

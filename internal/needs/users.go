@@ -8,14 +8,21 @@ import (
 	"strings"
 )
 
-const defaultUser = "default"
+const (
+	defaultUser   = "default"
+	standardRules = "~* &* +@all" // of the default user
+)
 
 // User is an ACL user with which applications can log in.
 type User struct {
 	Name  string   `json:"name,omitempty"`
 	Rules string   `json:"rules,omitempty"` // about commands, keys, channels and databases
 	Roles []string `json:"roles,omitempty"` // of Valkey, which Lockstep lacks
+
+	hashes []string // of its passwords
 }
+
+func (u User) isDefault() bool { return u.Name == defaultUser }
 
 func (n *Needs) readUsers(ask Ask) error {
 	lines, err := ask("ACL", "LIST")
@@ -24,8 +31,12 @@ func (n *Needs) readUsers(ask Ask) error {
 		return nil
 	}
 	for _, line := range lines {
-		if u, matters := parseUser(line); matters {
+		u, matters := parseUser(line)
+		if matters {
 			n.Users = append(n.Users, u)
+		}
+		if u.isDefault() {
+			n.defaultHashes, n.Open = u.hashes, slices.Contains(strings.Fields(line), "nopass")
 		}
 	}
 	return err
@@ -46,14 +57,56 @@ func parseUser(line string) (u User, matters bool) {
 	for _, word := range words[2:] {
 		if roles, are := strings.CutPrefix(word, "role="); are {
 			u.Roles = strings.Split(roles, ",")
-		} else if word[0] != '#' && !slices.Contains(implied, word) {
+		} else if hash, is := strings.CutPrefix(word, "#"); is {
+			u.hashes = append(u.hashes, hash)
+		} else if !slices.Contains(implied, word) {
 			rules = append(rules, word)
 		}
 	}
 	u.Rules = strings.Join(rules, " ")
 	onlyReplicates := slices.Contains(rules, "+psync") && !strings.Contains(u.Rules, "~")
-	isStandard := u.Name == defaultUser && u.Rules == "~* &* +@all"
+	isStandard := u.isDefault() && u.Rules == standardRules
 	return u, len(u.Roles) > 0 || (!onlyReplicates && !isStandard)
+}
+
+// userDifferences leaves out the password of the default user, for which every cluster brings its own.
+func (n Needs) userDifferences(c Cluster) (all []string) {
+	var missing, otherRules, otherPasswords []string
+	for _, u := range n.Users {
+		exists, sameRules, hashes := c.User(u.Name, u.Rules)
+		if !exists {
+			missing = append(missing, u.Name)
+			continue
+		}
+		if !sameRules {
+			otherRules = append(otherRules, u.Name)
+		}
+		if !u.isDefault() && slices.ContainsFunc(u.hashes, func(hash string) bool { return !slices.Contains(hashes, hash) }) {
+			otherPasswords = append(otherPasswords, u.Name)
+		}
+	}
+	tell := func(names []string, format string) {
+		if len(names) > 0 {
+			all = append(all, fmt.Sprintf(format, someOf(names)))
+		}
+	}
+	tell(missing, "users exist only there (%s): add them to spec.users")
+	tell(otherRules, "users have other permissions there (%s): give them the same rules in spec.users")
+	tell(otherPasswords, "users have passwords there that do not work here (%s): put them, or their hashes, into the Secrets of spec.users")
+	return all
+}
+
+// someOf lists names briefly enough for a condition's message.
+func someOf(names []string) string {
+	const most = 10
+	var listed []string
+	for _, name := range names[:min(len(names), most)] {
+		listed = append(listed, fmt.Sprintf("%.64q", name))
+	}
+	if len(names) > most {
+		listed = append(listed, fmt.Sprintf("and %d more", len(names)-most))
+	}
+	return strings.Join(listed, ", ")
 }
 
 // possibleName is the rule of spec.users.
@@ -79,6 +132,6 @@ func (n Needs) Anonymous() Needs {
 			users[i].Roles = []string{"(left out)"}
 		}
 	}
-	n.Users = users
+	n.Users, n.defaultHashes = users, nil
 	return n
 }

@@ -64,7 +64,9 @@ func scratchFailure(err error) error {
 // causeOf explains the error that has ended a trial.
 func causeOf(err error, source control.Source) *Cause {
 	known, explained := errors.AsType[*Cause](err)
-	if !explained {
+	if harm, harms := errors.AsType[*uplink.HarmError](err); harms {
+		known = &Cause{Problem: harm.Harm.Error(), Remedy: harm.Remedy}
+	} else if !explained {
 		known = &Cause{Detail: err.Error()}
 		known.Problem, known.Remedy = diagnose(err, source)
 	}

@@ -19,4 +19,5 @@
 //	cause.go     why a trial is incomplete, and what to change
 //	progress.go  what the user sees meanwhile
 //	report.go    the result; report_text.go: the same for people
+//	manifest.go  the objects that migrate the source, with its users' passwords
 package trial

@@ -33,7 +33,8 @@ func (t *trial) replayAndCompare(ctx context.Context, r *recording) error {
 			t.report.Databases = max(t.report.Databases, databasesOf(args))
 			applied.Add(int64(size))
 		},
-		Failed: t.report.noteFailure,
+		MayBuffer: t.roomForWrites(r),
+		Failed:    t.report.noteFailure,
 		Visit: func(keyspace *store.Keyspace, libraries [][]byte, db int) error {
 			followed.AppliedSeconds = time.Since(loaded).Seconds()
 			followed.Writes, followed.Commands = countWrites(names)
@@ -51,6 +52,16 @@ func (t *trial) replayAndCompare(ctx context.Context, r *recording) error {
 	t.report.RefusedSnapshot = &Refusal{Detail: reasonOf(err, r.first.file.Name())}
 	_, err = t.readSnapshot(ctx, comparing, &r.second, nothingToCompare{})
 	return err
+}
+
+// roomForWrites returns the check of a large write, which is in memory twice. It goes by what is free before the data is loaded.
+func (t *trial) roomForWrites(r *recording) func(bytes int) error {
+	space, err := t.Space(t.Scratch)
+	if err != nil {
+		return nil // it could be measured at the start, and then sufficed for the data
+	}
+	space = space.besideFiles(r.first.size.Load() + r.stream.size.Load() + r.second.size.Load())
+	return func(bytes int) error { return space.lacksMemory(t.report.Memory.SourceBytes+int64(bytes), 0) }
 }
 
 // notWrites are the commands of a stream that change no data.

@@ -56,6 +56,8 @@ type SourceReport struct {
 	Shard     bool   `json:"shard"` // of a Redis Cluster
 	Keys      int64  `json:"keys"`
 	Snapshots int    `json:"snapshots"` // that it has made for the trial
+
+	primary string // of a replica, as host:port
 }
 
 // Followed is the stream between the two snapshots.
@@ -165,6 +167,7 @@ func (r Report) verdict() Verdict {
 func (r *Report) describeSource(s sourceState) {
 	r.Source.Product, r.Source.Version, r.Source.Keys = s.product, quoted(s.version), s.keys
 	r.Source.Replica, r.Source.Shard, r.Memory.SourceBytes = s.replica, s.shard, s.dataBytes
+	r.Source.primary = s.primary
 }
 
 // noteCommands adds to what an earlier look has found, because CONFIG RESETSTAT may have come between the two.

@@ -249,15 +249,16 @@ func (r Report) nextLines() (lines []string) {
 		return []string{"docs/reference/trial.md explains each finding. If Lockstep should have done better,", whereToReport}
 	case Same:
 	}
-	lines = []string{
-		"docs/moving-in.md shows how to migrate. The data needs this spec, and more to grow:",
-		fmt.Sprintf("  resources: {limits: {memory: %s}}", r.Memory.PodLimit),
-		fmt.Sprintf("  storage: {size: %s}", r.Memory.Volume),
-	}
-	for _, line := range r.Needs.Spec(r.Databases) {
+	lines = []string{"docs/moving-in.md shows how to migrate. The data needs this spec, and more to grow:"}
+	for _, line := range append(r.sizeLines(), r.Needs.Spec(r.Databases)...) {
 		lines = append(lines, "  "+line)
 	}
 	return lines
+}
+
+// sizeLines are the part of a spec that holds the data.
+func (r Report) sizeLines() []string {
+	return []string{"resources: {limits: {memory: " + r.Memory.PodLimit + "}}", "storage: {size: " + r.Memory.Volume + "}"}
 }
 
 func count(n int64) string { return humanize.Comma(n) }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"fmt"
 	"net"
 	"strconv"
 	"strings"
@@ -14,7 +13,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
 	"github.com/lockstep-db/lockstep/internal/archive/uplink"
-	"github.com/lockstep-db/lockstep/internal/human"
+	"github.com/lockstep-db/lockstep/internal/psynccost"
 )
 
 // answerTimeout outlasts the fork of a large source, during which it answers nothing.
@@ -31,7 +30,7 @@ type source struct {
 // newSource connects when it is used. All its connections are closed when ctx ends.
 func newSource(ctx context.Context, o Options) *source {
 	s := &source{address: o.Source}
-	s.dialer = uplink.Dialer{TLS: func() (*tls.Config, error) { return o.TLS, nil }, Timeout: answerTimeout}
+	s.dialer = uplink.Dialer{TLS: func() (*tls.Config, error) { return o.TLS, nil }, Timeout: answerTimeout, Consent: o.Consent}
 	s.options = &redis.Options{
 		Addr: o.Source.Address, Username: o.Source.User, Password: o.Source.Password,
 		Protocol: 2, DisableIdentity: true, MaxRetries: -1, DialerRetries: 1,
@@ -67,11 +66,10 @@ type sourceState struct {
 	sentinel, shard  bool
 	replica          bool
 	lacksData        bool // it is loading, or a replica without a link to its primary
-	countsReplicas   bool // it has min-replicas-to-write
 	keys             int64
 	dataBytes        int64 // memory, without what the empty server, its clients and its replication take
-	maxmemory        int64 // 0: there is no limit
-	countedBytes     int64 // memory that counts against maxmemory
+	info             psynccost.Info
+	primary          string // of a replica, as host:port
 
 	id, formerID string
 	offset       int64
@@ -82,11 +80,9 @@ type sourceState struct {
 }
 
 func parseState(info string) sourceState {
-	var s sourceState
-	fields := map[string]string{}
-	for line := range strings.Lines(info) {
-		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
-		fields[name] = value
+	fields := psynccost.ParseInfo(info)
+	s := sourceState{info: fields}
+	for name, value := range fields {
 		if counts, isDatabase := strings.CutPrefix(value, "keys="); isDatabase && strings.HasPrefix(name, "db") {
 			s.keys += leadingNumber(counts)
 		}
@@ -101,8 +97,9 @@ func parseState(info string) sourceState {
 	s.sentinel, s.shard = cmp.Or(fields["server_mode"], fields["redis_mode"]) == "sentinel", number("cluster_enabled") == 1
 	s.replica = fields["role"] == "slave"
 	s.lacksData = number("loading") == 1 || (s.replica && fields["master_link_status"] != "up")
-	_, s.countsReplicas = fields["min_slaves_good_slaves"]
-	s.maxmemory, s.countedBytes = number("maxmemory"), number("used_memory")-number("mem_not_counted_for_evict")
+	if s.replica {
+		s.primary = net.JoinHostPort(fields["master_host"], fields["master_port"])
+	}
 	s.dataBytes = number("used_memory")
 	for _, other := range []string{
 		"used_memory_startup", "mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal", "mem_aof_buffer",
@@ -145,33 +142,8 @@ func (s sourceState) unfit(o Options) error {
 			Problem: "the source is loading its data, or is a replica that is disconnected from its primary",
 			Remedy:  "Try again when INFO shows loading:0 and, on a replica, master_link_status:up",
 		}
-	case s.lacksMemoryForBacklog() && !o.AllowFull:
-		return &Cause{
-			Problem: fmt.Sprintf("the source would create a backlog of %s for the trial, with only %s left below its maxmemory, "+
-				"so it would evict keys or refuse writes, also for repl-backlog-ttl afterwards",
-				human.Bytes(s.backlogSize), human.Bytes(max(0, s.maxmemory-s.countedBytes))),
-			Remedy: "Name a replica as the source, raise its maxmemory, lower its repl-backlog-size, or accept that with --allow-full",
-		}
 	}
-	return s.wouldCountTheTrial(o.AllowPrimary)
-}
-
-// lacksMemoryForBacklog reports whether the first PSYNC would bring the source to its maxmemory. A backlog takes a little more
-// than its size, and the buffers of clients vary, so a quarter more has to be free.
-func (s sourceState) lacksMemoryForBacklog() bool {
-	hasBacklog := s.backlogFirst != 0
-	return !hasBacklog && s.maxmemory > 0 && s.countedBytes+s.backlogSize+s.backlogSize/4 > s.maxmemory
-}
-
-// wouldCountTheTrial refuses a primary that would accept writes on the strength of the trial, which keeps none of them.
-func (s sourceState) wouldCountTheTrial(allowPrimary bool) error {
-	if s.replica || !s.countsReplicas || allowPrimary {
-		return nil
-	}
-	return &Cause{
-		Problem: "the source is a primary with min-replicas-to-write, and would count the trial as one of its replicas",
-		Remedy:  "Name a replica as the source, or accept that with --allow-primary",
-	}
+	return o.Check(s.info)
 }
 
 // cannotContinue says why the source would answer PSYNC from that position with a snapshot; nil if it would continue.

@@ -76,17 +76,20 @@ func (s Space) tooSmallFor(dataBytes int64) error { return s.lacks(dataBytes, 2*
 
 // lacks says which of the two is short for a data set in memory and so many more bytes of files; nil if neither is.
 func (s Space) lacks(dataBytes, fileBytes int64) error {
-	memory, disk := dataBytes+dataBytes/10+ownMemory, fileBytes+spareDisk
-	moreMemory := "Run the trial on a machine with more memory"
+	if disk := fileBytes + spareDisk; s.Disk < disk {
+		return shortage("scratch space", disk, s.Disk, moreScratch)
+	}
+	return s.lacksMemory(dataBytes, fileBytes)
+}
+
+func (s Space) lacksMemory(dataBytes, fileBytes int64) error {
+	memory, remedy := dataBytes+dataBytes/10+ownMemory, "Run the trial on a machine with more memory"
 	if s.DiskIsMemory {
 		memory += fileBytes
-		moreMemory += ", or name a directory on a disk with --scratch, because files in this one take memory"
+		remedy += ", or name a directory on a disk with --scratch, because files in this one take memory"
 	}
-	switch {
-	case s.Disk < disk:
-		return shortage("scratch space", disk, s.Disk, moreScratch)
-	case s.Memory < memory:
-		return shortage("memory", memory, s.Memory, moreMemory)
+	if s.Memory < memory {
+		return shortage("memory", memory, s.Memory, remedy)
 	}
 	return nil
 }

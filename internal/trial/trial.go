@@ -26,11 +26,9 @@ type Options struct {
 	Source control.Source
 	TLS    *tls.Config   // for a Source with TLS
 	For    time.Duration // how long to follow the source once the first snapshot has arrived
-	// AllowPrimary accepts a primary with min-replicas-to-write, although it counts the trial as a replica.
-	AllowPrimary bool
-	AllowFull    bool   // accept a source whose maxmemory has no room for a backlog
-	Scratch      string // a directory; empty: the system's
-	Keep         bool   // leave the recording in Scratch, as an archive
+	uplink.Consent
+	Scratch string // a directory; empty: the system's
+	Keep    bool   // leave the recording in Scratch, as an archive
 
 	// Interrupts has each Ctrl-C. While the trial follows the source, one ends the recording early; at any other time it
 	// ends the trial.

@@ -23,7 +23,7 @@ func (t *trial) watch(ctx context.Context, f *follower, r *recording, before sou
 		if err != nil {
 			continue // the follower decides when the source counts as lost
 		}
-		if err := state.wouldCountTheTrial(t.AllowPrimary); err != nil { // a failover has promoted it
+		if err := t.Check(state.info); err != nil { // a failover has promoted it
 			return err
 		}
 		slow++

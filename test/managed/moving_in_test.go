@@ -2,6 +2,7 @@ package managed
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"strings"
@@ -438,6 +439,12 @@ func TestTheStatusNamesTheSettingsAndUsersThatOnlyTheOriginHas(t *testing.T) {
 		`users exist only there ("jobs"): add them to spec.users`
 	m.until("it names the policy and the user", func(st *instance.Status) bool { return st.Origin.Differences == want })
 	client.Must("OK", "CONFIG", "SET", "maxmemory-policy", "noeviction")
+	other := fmt.Sprintf("%x", sha256.Sum256([]byte("other")))
+	m.admit(instance.User{Name: "jobs", Passwords: []string{other}, Rules: []string{"~*", "+@list"}})
+	m.until("it names the rules and the password", func(st *instance.Status) bool {
+		return strings.Contains(st.Origin.Differences, `other permissions there ("jobs")`) &&
+			strings.Contains(st.Origin.Differences, `do not work here ("jobs")`)
+	})
 	client.Must("OK", "ACL", "SETUSER", "default", "-acl")
 	m.until("it names only what it cannot see", func(st *instance.Status) bool {
 		return st.Origin.Differences == "" && strings.Contains(st.Origin.Uncompared, "+acl|list")
@@ -495,4 +502,20 @@ func TestAnEarlierCutoverCannotUndoALaterOne(t *testing.T) {
 	if accepted, reply := trySet(old.Client(t), "lost", "v"); err == nil || accepted {
 		t.Errorf("the earlier cutover has ended with %v, and the old server answers a write with %v", err, reply)
 	}
+}
+
+// At 90% of its maxmemory, Valkey refused two thirds of all writes once a follower had made it create a backlog.
+func TestASourceWithoutMemoryForABacklogIsFollowedOnlyWithConsent(t *testing.T) {
+	t.Parallel()
+	old := startOldServer(t, "redis-server", "--maxmemory", "12mb", "--repl-backlog-size", "16mb")
+	m := newCluster(t, longLease).start("demo-1")
+	from := originOf(old)
+	m.promoteBehind(1, 1, from)
+	m.until("it says why it waits", func(st *instance.Status) bool { return strings.Contains(st.Origin.SourceFull, "backlog of 16Mi") })
+	if st := m.newStatus(); st.Upstream.State != instance.LinkConnecting || old.Client(t).Info()["repl_backlog_active"] != "0" {
+		t.Errorf("the source has been asked: %s", spell(st))
+	}
+	from.AllowFull, from.Revision = true, "2"
+	m.promoteBehind(1, 1, from)
+	m.inStep()
 }

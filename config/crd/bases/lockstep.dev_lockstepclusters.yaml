@@ -540,6 +540,11 @@ spec:
                       NAME". Remove bootstrap instead to leave the server as it is, and continue with the data that has arrived.
                       Either ends the migration for good.
                     properties:
+                      allowFull:
+                        description: |-
+                          allowFull follows the server even if its maxmemory has no room for the replication backlog that it then creates,
+                          so that it evicts keys or refuses writes.
+                        type: boolean
                       host:
                         description: host name or IP address of the server.
                         maxLength: 253
@@ -777,12 +782,11 @@ spec:
                 - message: 'config: aof-load-corrupt-tail-max-size, bitmap-default-roaring,
                     hash-seed, hotkeys-top-k, key-memory-histograms, log-timestamp-format,
                     lua-enable-deprecated-api, lua-enable-insecure-api, maxclients-reserved,
-                    maxmemory-scripts, mptcp, preload-file, priority-subnets, rdb-version-check,
-                    rdma-bind, rdma-port, repl-mptcp, socket-mark-id, stream-stats
-                    and watchdog-period ask for features that the server does not
-                    have; remove them'
+                    maxmemory-scripts, mptcp, preload-file, priority-subnets, rdma-bind,
+                    rdma-port, repl-mptcp, socket-mark-id, stream-stats and watchdog-period
+                    ask for features that the server does not have; remove them'
                   optionalOldSelf: true
-                  rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','bitmap-default-roaring','hotkeys-top-k','maxclients-reserved','maxmemory-scripts','preload-file','priority-subnets','stream-stats','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
+                  rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','bitmap-default-roaring','hotkeys-top-k','maxclients-reserved','maxmemory-scripts','preload-file','priority-subnets','stream-stats','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
                     || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k]
                     == self[k])
               consistencyChecks:
@@ -3322,6 +3326,11 @@ spec:
                   standby makes this cluster follow one elsewhere, and refuse writes until you promote it. Setting it on a running
                   cluster stops that cluster's writes. Removing it is a forced promotion.
                 properties:
+                  allowFull:
+                    description: |-
+                      allowFull follows the server even if its maxmemory has no room for the replication backlog that it then creates,
+                      so that it evicts keys or refuses writes.
+                    type: boolean
                   discardHistory:
                     description: |-
                       discardHistory lets the source's data replace this cluster's although that loses writes, as after a forced
@@ -3627,6 +3636,32 @@ spec:
                       - message: 'users: names that begin with lockstep- belong to
                           the instances; choose another one'
                         rule: '!self.startsWith(''lockstep-'')'
+                    passwordHashSecret:
+                      description: |-
+                        passwordHashSecret is a Secret and the key in it that holds SHA-256 hashes of further passwords, in hexadecimal and
+                        with spaces between them, as ACL LIST shows them after #. It lets the users of a migrated server keep their passwords.
+                      properties:
+                        key:
+                          description: The key of the secret to select from.  Must
+                            be a valid secret key.
+                          type: string
+                        name:
+                          default: ""
+                          description: |-
+                            Name of the referent.
+                            This field is effectively required, but due to backwards compatibility is
+                            allowed to be empty. Instances of this type with an empty value here are
+                            almost certainly wrong.
+                            More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                          type: string
+                        optional:
+                          description: Specify whether the Secret or its key must
+                            be defined
+                          type: boolean
+                      required:
+                      - key
+                      type: object
+                      x-kubernetes-map-type: atomic
                     passwordSecret:
                       description: |-
                         passwordSecret is the Secret that holds the user's password, and the key in it. A new
@@ -3676,7 +3711,7 @@ spec:
                   x-kubernetes-validations:
                   - message: 'users: passwordSecret is missing: name a Secret of this
                       namespace and the key in it that holds the user''s password'
-                    rule: self.name == 'default' || has(self.passwordSecret)
+                    rule: self.name == 'default' || has(self.passwordSecret) || has(self.passwordHashSecret)
                   - message: 'users: the password of user default is in the Secret
                       NAME-app: change it there, and leave passwordSecret out; spec.passwordSecret
                       names another Secret for it'

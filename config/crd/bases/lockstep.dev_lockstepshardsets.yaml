@@ -431,6 +431,8 @@ spec:
                             && self.beforeFlush].filter(given, given).size() <= 1'
                       replicaOf:
                         properties:
+                          allowFull:
+                            type: boolean
                           host:
                             maxLength: 253
                             type: string
@@ -607,11 +609,11 @@ spec:
                         hash-seed, hotkeys-top-k, key-memory-histograms, log-timestamp-format,
                         lua-enable-deprecated-api, lua-enable-insecure-api, maxclients-reserved,
                         maxmemory-scripts, mptcp, preload-file, priority-subnets,
-                        rdb-version-check, rdma-bind, rdma-port, repl-mptcp, socket-mark-id,
-                        stream-stats and watchdog-period ask for features that the
-                        server does not have; remove them'
+                        rdma-bind, rdma-port, repl-mptcp, socket-mark-id, stream-stats
+                        and watchdog-period ask for features that the server does
+                        not have; remove them'
                       optionalOldSelf: true
-                      rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','bitmap-default-roaring','hotkeys-top-k','maxclients-reserved','maxmemory-scripts','preload-file','priority-subnets','stream-stats','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdb-version-check','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
+                      rule: self.all(k, !(k in ['aof-load-corrupt-tail-max-size','bitmap-default-roaring','hotkeys-top-k','maxclients-reserved','maxmemory-scripts','preload-file','priority-subnets','stream-stats','hash-seed','key-memory-histograms','log-timestamp-format','lua-enable-deprecated-api','lua-enable-insecure-api','mptcp','rdma-bind','rdma-port','repl-mptcp','socket-mark-id','watchdog-period'])
                         || oldSelf.hasValue() && k in oldSelf.value() && oldSelf.value()[k]
                         == self[k])
                   consistencyChecks:
@@ -1974,6 +1976,8 @@ spec:
                     type: object
                   standby:
                     properties:
+                      allowFull:
+                        type: boolean
                       discardHistory:
                         pattern: ^[0-9a-f]{40}$
                         type: string
@@ -2166,6 +2170,19 @@ spec:
                           - message: 'users: names that begin with lockstep- belong
                               to the instances; choose another one'
                             rule: '!self.startsWith(''lockstep-'')'
+                        passwordHashSecret:
+                          properties:
+                            key:
+                              type: string
+                            name:
+                              default: ""
+                              type: string
+                            optional:
+                              type: boolean
+                          required:
+                          - key
+                          type: object
+                          x-kubernetes-map-type: atomic
                         passwordSecret:
                           properties:
                             key:
@@ -2200,7 +2217,8 @@ spec:
                       - message: 'users: passwordSecret is missing: name a Secret
                           of this namespace and the key in it that holds the user''s
                           password'
-                        rule: self.name == 'default' || has(self.passwordSecret)
+                        rule: self.name == 'default' || has(self.passwordSecret) ||
+                          has(self.passwordHashSecret)
                       - message: 'users: the password of user default is in the Secret
                           NAME-app: change it there, and leave passwordSecret out;
                           spec.passwordSecret names another Secret for it'

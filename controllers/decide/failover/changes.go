@@ -37,7 +37,7 @@ type statusSummary struct {
 	role                          instance.Role
 	epoch, obeyedEpoch, roleEpoch uint64                 // as in instance.Status
 	writes                        instance.WriteVerdict  // whether the role and the lease allow writes
-	reads instance.ReadVerdict // whether the data is fresh enough for reads
+	reads                         instance.ReadVerdict   // whether the data is fresh enough for reads
 	refusal                       instance.RefusalReason // why a primary refuses writes nevertheless
 	leaseMembers                  int                    // the number of instances of which a majority renews the lease
 	leaseMillis                   int64                  // the lease's duration
@@ -62,7 +62,7 @@ type statusSummary struct {
 	silentReplicas           int   // how many have stopped acknowledging
 	slowLinks                int   // how many are falling behind
 	lagMillis                int64 // the sum of their lags up to instance.LagsAfter, which decide who may be evicted
-	staleReplicas int // how many are too far behind for readers
+	staleReplicas            int   // how many are too far behind for readers
 	replicasStale            bool  // writes have been unreplicated for too long
 	replicasLag              bool  // or for so long that the primary should not be evicted
 	writersHeld              bool  // writers wait for replicas
@@ -82,6 +82,7 @@ type statusSummary struct {
 	// The origin of a standby or a migration.
 	standbyLags    bool  // the lag is unknown or too high
 	sourceFill     int64 // the sixteenths of maxmemory that the origin's data would take, at most 15
+	sourceFull     bool  // the link is down because the origin has no room for a backlog
 	sourceTooLarge bool  // the link is down because the origin's data does not fit
 
 	// ACL users.
@@ -134,7 +135,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 		summary.refusal = st.Refusal.Reason // without the message, which may hold growing numbers
 	}
 	if st.Origin != nil {
-		summary.standbyLags = decide.Lags(st.Origin.Standby)
+		summary.standbyLags, summary.sourceFull = decide.Lags(st.Origin.Standby), st.Origin.SourceFull != ""
 		summary.sourceTooLarge, summary.originDifferences = st.Origin.SourceTooLarge, st.Origin.Differences
 		if m := st.Memory; m != nil && m.MaxBytes > 0 {
 			summary.sourceFill = min(16*st.Origin.SourceBytes/m.MaxBytes, 15)

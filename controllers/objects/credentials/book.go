@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -53,12 +54,19 @@ func (b Book) Text() []byte {
 // Set makes a password the present one of its user. The others end after overlap, or
 // earlier if that was said before.
 func (b Book) Set(user, password string, overlap time.Duration, now time.Time) {
-	hash := Hash(password)
+	b.SetHashes(user, []string{Hash(password)}, overlap, now)
+}
+
+// SetHashes is Set for several passwords, by their hashes.
+func (b Book) SetHashes(user string, present []string, overlap time.Duration, now time.Time) {
 	// Whole seconds, so that the stored text does not depend on who has read it.
 	end := now.Add(overlap).Truncate(time.Second).UTC()
-	all := []Password{{Hash: hash}}
+	var all []Password
+	for _, hash := range present {
+		all = append(all, Password{Hash: hash})
+	}
 	for _, old := range b[user] {
-		if old.Hash == hash {
+		if slices.Contains(present, old.Hash) {
 			continue
 		}
 		if old.Until == nil || end.Before(*old.Until) {
@@ -108,6 +116,22 @@ func (b Book) NextEnd() time.Time {
 func Hash(password string) string {
 	sum := sha256.Sum256([]byte(password))
 	return hex.EncodeToString(sum[:])
+}
+
+// ParseHashes reads hashes with white space between them, each of which may begin with #. The error does not quote the
+// text, which may be a password.
+func ParseHashes(text string) ([]string, error) {
+	words := strings.Fields(strings.ToLower(text))
+	if len(words) == 0 || len(words) >= mostPasswords {
+		return nil, fmt.Errorf("it has %d words, and needs 1 to %d", len(words), mostPasswords-1)
+	}
+	for i, word := range words {
+		words[i] = strings.TrimPrefix(word, "#")
+		if raw, err := hex.DecodeString(words[i]); err != nil || len(raw) != sha256.Size {
+			return nil, fmt.Errorf("word %d is not 64 hexadecimal digits", i+1)
+		}
+	}
+	return words, nil
 }
 
 // New draws a password of letters and digits, which need no quotes anywhere.

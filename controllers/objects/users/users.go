@@ -1,5 +1,6 @@
 // Package users reads a cluster's passwords from Secrets, keeps old ones valid for a while, and says what the
-// instances have to be told. Package credentials has the rules; app_secret.go keeps the Secret for applications.
+// instances have to be told. Package credentials has the rules; passwords.go reads the Secrets, and app_secret.go keeps
+// the one for applications.
 //
 // A Memory belongs to its cluster's reconcile. The package sends nothing to instances.
 //
@@ -20,8 +21,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,7 +32,6 @@ import (
 	"github.com/lockstep-db/lockstep/controllers/objects/credentials"
 	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/controllers/objects/scope"
-	"github.com/lockstep-db/lockstep/internal/human"
 )
 
 // missingAgain is how often to look for a Secret that is missing. A secrets controller is probably about to create it.
@@ -189,52 +187,6 @@ func versionOf(r instance.UsersRequest) string {
 		panic(fmt.Sprintf("encode users: %v", err)) // they are texts
 	}
 	return credentials.Hash(string(text))
-}
-
-// readPasswords brings the book up to date, and says whose password is missing. Such a user
-// keeps the one that it had.
-func (k Keeper) readPasswords(ctx context.Context, book credentials.Book, app appSecret) (users decide.Users, err error) {
-	overlap := v1alpha1.DefaultPasswordOverlap
-	if asked := k.Cluster.Spec.PasswordOverlap; asked != nil {
-		overlap = asked.Duration
-	}
-	names := []string{v1alpha1.DefaultUser}
-	read := func(user, secret, key string, data map[string][]byte) {
-		password := string(data[key])
-		users.Missing = users.Missing || password == ""
-		switch {
-		case data == nil:
-			users.Wrong = append(users.Wrong, fmt.Sprintf("the password of user %s cannot be read: Secret %s does not exist; create it", user, secret))
-		case password == "":
-			users.Wrong = append(users.Wrong, fmt.Sprintf("the password of user %s cannot be read: Secret %s has nothing under the key %q; put the password there", user, secret, key))
-		default:
-			if strings.HasSuffix(password, "\n") {
-				users.Wrong = append(users.Wrong, fmt.Sprintf("the password of user %s ends with a line break, which clients would have to send too: remove it from the key %q of Secret %s", user, key, secret))
-			}
-			if valid := book.Valid(user, k.Now()); len(valid) > 0 && !slices.Contains(valid, credentials.Hash(password)) {
-				k.Note("PasswordChanged", "ReadPassword", "Secret %s has a new password for user %s; the old one works for another %s", secret, user, human.Duration(overlap))
-			}
-			book.Set(user, password, overlap, k.Now())
-		}
-	}
-	read(v1alpha1.DefaultUser, app.name, app.key, app.data)
-	for _, u := range k.Cluster.Spec.Users {
-		if u.PasswordSecret == nil {
-			continue
-		}
-		names = append(names, u.Name)
-		secret, err := k.Secret(ctx, u.PasswordSecret.Name)
-		if err != nil {
-			return users, err
-		}
-		var data map[string][]byte
-		if secret != nil {
-			data = secret.Data
-		}
-		read(u.Name, u.PasswordSecret.Name, u.PasswordSecret.Key, data)
-	}
-	book.Retain(names)
-	return users, nil
 }
 
 // Users is what decisions may know of the users.

@@ -28,6 +28,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive"
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/uplink"
 )
 
 const (
@@ -45,6 +46,7 @@ type Options struct {
 	Retention     time.Duration                  // 0 keeps everything
 	RetentionFrom RetentionSource
 	SourceTLS     func() (*tls.Config, error) // called for each connection, so certificates can be renewed
+	Consent       uplink.Consent
 	Log           *slog.Logger
 }
 

@@ -24,7 +24,7 @@ const answerTimeout = 3 * time.Second
 const stallTimeout = 2 * time.Second
 
 func (a *Archiver) dial(ctx context.Context, source control.Source) (*uplink.Link, error) {
-	return uplink.Dialer{TLS: a.SourceTLS, Timeout: answerTimeout}.Dial(ctx, source)
+	return uplink.Dialer{TLS: a.SourceTLS, Timeout: answerTimeout, Consent: a.Consent}.Dial(ctx, source)
 }
 
 func (a *Archiver) follow(ctx context.Context) {

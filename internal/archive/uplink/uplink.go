@@ -32,12 +32,15 @@ var (
 	ErrNotAllowed = errors.New("the archiver needs a user with +ping +replconf +psync")
 	ErrNoSnapshot = errors.New("it refused a snapshot")
 	ErrFullResync = errors.New("it refused a partial resync")
+
+	errInfoRefused = errors.New("it refused INFO")
 )
 
 // Dialer connects to sources.
 type Dialer struct {
 	TLS     func() (*tls.Config, error) // called for each connection with TLS, so certificates can be renewed
 	Timeout time.Duration               // for the connection, and for each reply before PSYNC
+	Consent Consent
 }
 
 // Link is a connection to a source. It is closed when its context ends.
@@ -48,6 +51,7 @@ type Link struct {
 	Info   *upstream.Info // nil: the source does not know archivers, as Redis and Valkey
 
 	timeout   time.Duration
+	consent   Consent
 	stop      func() bool
 	handshake *replication.Handshake
 	continues bool // it wants no snapshot
@@ -72,7 +76,7 @@ func (d Dialer) Dial(ctx context.Context, source control.Source) (*Link, error) 
 	if err != nil {
 		return nil, err
 	}
-	l := &Link{Source: source, Conn: conn, In: bufio.NewReaderSize(conn, 64<<10), timeout: d.Timeout}
+	l := &Link{Source: source, Conn: conn, In: bufio.NewReaderSize(conn, 64<<10), timeout: d.Timeout, consent: d.Consent}
 	l.stop = context.AfterFunc(ctx, func() { conn.Close() })
 	if err := l.introduce(source); err != nil {
 		l.Close()
@@ -141,8 +145,12 @@ func (l *Link) line(timeout time.Duration) ([]byte, error) {
 	return l.In.ReadSlice('\n')
 }
 
-// PSync asks for the stream from byte number next on. The event is Continue or FullResync.
+// PSync asks for the stream from byte number next on. The event is Continue or FullResync. It does not ask
+// if that would harm the source beyond the dialer's Consent.
 func (l *Link) PSync(id string, next int64) (replication.Step, error) {
+	if err := l.checkConsent(); err != nil {
+		return replication.Step{}, err
+	}
 	l.handshake = replication.NewHandshake(replication.Introduction{ID: id, Next: next})
 	if err := l.send(l.handshake.Start()); err != nil {
 		return replication.Step{}, err
@@ -156,6 +164,9 @@ func (l *Link) AskInfo() (string, error) {
 	header, err := l.call("INFO")
 	if err != nil {
 		return "", err
+	}
+	if refusal, refused := strings.CutPrefix(header, "-"); refused {
+		return "", fmt.Errorf("%w: %.200q", errInfoRefused, refusal)
 	}
 	length, err := strconv.Atoi(strings.TrimPrefix(header, "$"))
 	if err != nil || length < 0 || length > longest {

@@ -36,7 +36,7 @@ and 2 if the trial is incomplete.`
 
 type flags struct {
 	options           trial.Options
-	source            string
+	source, manifest  string
 	tls               serverflags.TLS
 	asJSON, anonymous bool
 }
@@ -60,12 +60,11 @@ func New() *cobra.Command {
 	f.StringVar(&t.source, "source", "", "redis[s]://[USER[:PASSWORD]@]HOST[:PORT]. The password may be in $"+serverflags.SourcePassword)
 	t.tls.Register(cmd, "source")
 	f.DurationVar(&t.options.For, "for", 10*time.Minute, "how long to follow the source's writes")
-	f.BoolVar(&t.options.AllowPrimary, "allow-primary", false,
-		"accept a primary with min-replicas-to-write, which counts the trial as a replica")
-	f.BoolVar(&t.options.AllowFull, "allow-full", false,
-		"accept a source whose maxmemory has no room for a backlog, so that it may evict keys or refuse writes")
+	serverflags.RegisterConsent(cmd, &t.options.Consent)
 	f.StringVar(&t.options.Scratch, control.FlagScratch, "", "a directory with space for two snapshots and the stream (default $TMPDIR)")
 	f.BoolVar(&t.options.Keep, "keep", false, "leave the recording in the scratch directory, as an archive that restore can load")
+	f.StringVar(&t.manifest, "manifest", "",
+		"write the Secret and the LockstepCluster that migrate the source to this new file, which only you can read")
 	f.BoolVar(&t.anonymous, "anonymous", false, "leave the names of keys, libraries, hosts and users out of the report")
 	f.BoolVar(&t.asJSON, control.FlagJSON, false, "print the report as JSON")
 	cobra.CheckErr(errors.Join(cmd.MarkFlagRequired("source"), f.MarkHidden(control.FlagTLSDir)))
@@ -83,6 +82,9 @@ func (t *flags) run(cmd *cobra.Command) (err error) {
 	if o.TLS, err = t.tls.Config(); err != nil {
 		return err
 	}
+	if err := t.probeManifest(); err != nil {
+		return err
+	}
 	logging.Disable() // the report says why a connection has failed
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(garbagePercent)
@@ -97,6 +99,10 @@ func (t *flags) run(cmd *cobra.Command) (err error) {
 	o.Interrupts, o.Progress = interrupts, cmd.ErrOrStderr()
 
 	report := trial.Run(ctx, o)
+	var unwritten error
+	if t.manifest != "" && report.Verdict == trial.Same {
+		unwritten = createPrivate(t.manifest, trial.Manifest(report, o))
+	}
 	if t.anonymous {
 		report = report.Anonymous()
 	}
@@ -106,9 +112,33 @@ func (t *flags) run(cmd *cobra.Command) (err error) {
 		_, err = fmt.Fprint(cmd.OutOrStdout(), "\n", report)
 	}
 	if err != nil || report.Verdict == trial.Same {
-		return err
+		return errors.Join(err, unwritten)
 	}
 	return reported(report.Verdict)
+}
+
+// probeManifest finds out before the trial, which may take hours, whether the manifest can be written.
+func (t *flags) probeManifest() error {
+	if t.manifest == "" {
+		return nil
+	}
+	if err := createPrivate(t.manifest, nil); err != nil {
+		return err
+	}
+	return os.Remove(t.manifest)
+}
+
+// createPrivate refuses a file that exists: others may be able to read it, and it may have the user's edits.
+func createPrivate(path string, content []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return fmt.Errorf("--manifest: %w; name a new file in a directory that you can write", err)
+	}
+	_, err = file.Write(content)
+	if err := errors.Join(err, file.Close()); err != nil {
+		return fmt.Errorf("--manifest: %w", errors.Join(err, os.Remove(path)))
+	}
+	return nil
 }
 
 // garbagePercent keeps the process near the size of one data set, also if that consists of collections in Go's heap.

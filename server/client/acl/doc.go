@@ -15,6 +15,7 @@
 //	database.go  which databases a command uses
 //	file.go      users in a file, one per line
 //	declare.go   all users at once, as the operator of a cluster tells them
+//	compare.go   whether other rules permit the same as a user's
 //	foreign.go   names that only Redis or Valkey have
 //	log.go       the recent denials
 package acl

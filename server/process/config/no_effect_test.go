@@ -23,6 +23,7 @@ var withoutEffect = []struct{ directives, reason string }{
 	{"aof-disable-auto-gc aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble",
 		"files of the log that are not needed any more are always removed, it always begins with a snapshot and always has the time, and `rdb-save-incremental-fsync` is for all snapshots"},
 	{"no-appendfsync-on-rewrite", "a rewrite does not keep the log from the disk"},
+	{"rdb-version-check", "a file is [judged by its content](migration.md#the-newest-servers), not by its version"},
 	{"rdbchecksum", "the server always writes and checks checksums"},
 	{"dual-channel-replication-enabled repl-rdb-channel replica-full-sync-buffer-limit", "one connection carries the snapshot and then the stream, which the primary keeps meanwhile"},
 	{"replica-ignore-disk-write-errors", "a replica whose disk fails continues, and its log says so"},

@@ -168,7 +168,7 @@ func replicationDirectives() []directive {
 		text("masterauth", "primaryauth", func(c *Config) *string { return &c.MasterAuth }, secret),
 		text("masteruser", "primaryuser", func(c *Config) *string { return &c.MasterUser }, secret),
 		enum("replica-serve-stale-data", "slave-serve-stale-data", func(c *Config) *string { return &c.ReplicaServeStaleData }, 0,
-"yes", "no", "auto"),
+			"yes", "no", "auto"),
 		boolean("replica-read-only", "slave-read-only", func(c *Config) *bool { return &c.ReplicaReadOnly }, 0),
 		boolean("replica-ignore-maxmemory", "slave-ignore-maxmemory", func(c *Config) *bool { return &c.ReplicaIgnoreMaxmemory }, 0),
 		boolean("replica-lazy-flush", "slave-lazy-flush", func(c *Config) *bool { return &c.ReplicaLazyFlush }, 0),
@@ -468,6 +468,7 @@ func inertDirectives() []directive {
 	add(nil, "cluster-announce-client-ipv4", "", "", "cluster-announce-client-ipv6", "", "")
 	add(isOneOf("sync", "best-effort"), "cluster-config-save-behavior", "", "sync")
 	add(isOneOf("no", "yes", "if-empty"), "cluster-replica-no-failover", "cluster-slave-no-failover", "no")
+	add(isOneOf("strict", "relaxed"), "rdb-version-check", "", "relaxed") // a file is judged by its content
 	add(isSlotStats, "cluster-slot-stats-enabled", "", "no")
 	add(isBool, "extended-redis-compatibility", "", "no", "repl-rdb-channel", "", "no")
 	add(isInt, "active-defrag-cycle-us", "", "500", "cluster-blacklist-ttl", "", "60", "cluster-manual-failover-timeout", "", "5000",
@@ -562,7 +563,6 @@ func unsupportedDirectives() []directive {
 		unsupported("tls-auth-clients-user", "off", "clients log in with AUTH, whatever their certificate says"),
 		unsupported("io-threads", "1", "one thread executes and serves"),
 		unsupported("log-timestamp-format", "legacy", "log-format json has times in the form of ISO 8601"),
-		unsupported("rdb-version-check", "strict", "a file of a newer version is refused"),
 		unsupported("watchdog-period", "0", "health and metrics tell of a stalled reactor"),
 		unsupported("loadmodule", "", "modules cannot be loaded"),
 		unsupported("syslog-enabled", "no", "write the log to standard output or a logfile"),

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/needs"
+	"github.com/lockstep-db/lockstep/internal/psynccost"
 )
 
 // Position is how far a stream has come: a history, and a replication offset in bytes.
@@ -22,17 +23,14 @@ func (p *Peer) info(section string) (map[string]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("INFO %s: %w", section, err)
 	}
-	fields := map[string]string{}
-	for line := range strings.Lines(strings.Join(reply, "")) {
-		if name, value, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
-			fields[name] = value
-		}
-	}
-	return fields, nil
+	return psynccost.ParseInfo(strings.Join(reply, "")), nil
 }
 
 // Replication returns the fields of INFO replication.
 func (p *Peer) Replication() (map[string]string, error) { return p.info("replication") }
+
+// Info returns the fields of INFO's default sections.
+func (p *Peer) Info() (map[string]string, error) { return p.info("default") }
 
 // Uptime asks how long the origin's process has run, in whole seconds.
 func (p *Peer) Uptime() (time.Duration, error) {

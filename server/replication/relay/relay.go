@@ -37,7 +37,8 @@ type Host interface {
 
 	Config() *config.Config
 	DataIsEmpty() bool
-	HasUser(name string) bool
+	// CompareUser is needs.Cluster.User.
+	CompareUser(name, rules string) (exists, sameRules bool, hashes []string)
 	// Changed is called when State has news.
 	Changed()
 }
@@ -100,7 +101,12 @@ func (f *followed) note(source standby.Source, failure error, asked time.Duratio
 	f.state.LoginRefused = errors.Is(failure, origin.ErrPassword)
 	if failure == nil {
 		f.guard.Note(f.source.History())
+		f.state.SourceFull = ""
 	}
+	if source.Full != nil && !f.settings.AllowFull {
+		f.state.SourceFull = source.Full.Error()
+	}
+	f.guard.SparesSource = f.state.SourceFull != "" // the link may try an origin that does not answer, and then reports why
 }
 
 // Login reads an order's description of an origin.
@@ -145,6 +151,7 @@ func (r *Relay) RoleChanged(alive context.Context, change commit.RoleChange) {
 	f.guard = resync.Guard{Discard: o.Discard, Own: func() lineage.Copy {
 		return r.node.AsCopy(r.host.DataIsEmpty())
 	}}
+	f.guard.SparesSource = !o.AllowFull && r.node.Offset() == 0 // until the origin has answered; one that was followed has a backlog
 	r.followed, r.node.Guard = f, &f.guard
 	if o.WithinMaxmemory {
 		r.boundOrigin(ctx, f)
@@ -247,7 +254,7 @@ func (r *Relay) originSeen(f *followed, at *origin.Position, obstacle string, ne
 	if at != nil && at.ID == r.node.History().ID {
 		f.state.Offset = &at.Offset
 	}
-	differences := strings.Join(needed.Differences(needs.Cluster{Directives: r.host.Config().Values(), HasUser: r.host.HasUser}), "; ")
+	differences := strings.Join(needed.Differences(needs.Cluster{Directives: r.host.Config().Values(), User: r.host.CompareUser}), "; ")
 	uncompared := strings.Join(needed.Unseen, "; ")
 	if f.state.Obstacle != obstacle || f.state.Differences != differences || f.state.Uncompared != uncompared {
 		f.state.Obstacle, f.state.Differences, f.state.Uncompared = obstacle, differences, uncompared

@@ -16,6 +16,8 @@ type Guard struct {
 	Own     func() lineage.Copy
 	Discard string // a replication ID whose data a person has given up
 	Room    *Room  // nil: data of any size is admitted
+	// SparesSource keeps the link from asking at all, because that may harm the source.
+	SparesSource bool
 
 	source lineage.History // as the source has last described it
 	state  state
@@ -55,8 +57,8 @@ func (g *Guard) Admit(id string, offset int64) error {
 	return nil
 }
 
-// Holds reports whether another attempt would be refused as well. Each one costs the source a snapshot.
-func (g *Guard) Holds() bool { return g.state != watching || g.Room.holds() }
+// Holds reports whether another attempt would be refused as well, or must not be made. Each one costs the source a snapshot.
+func (g *Guard) Holds() bool { return g.state != watching || g.SparesSource || g.Room.holds() }
 
 // Refusal says why a person has to decide; empty when nobody has to.
 func (g *Guard) Refusal() string {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/lockstep-db/lockstep/internal/psynccost"
 	"github.com/lockstep-db/lockstep/server/replication/origin"
 )
 
@@ -22,6 +23,10 @@ func Ask(peer *origin.Peer) (Source, error) {
 	s, err := ParseSource(info)
 	if err == nil && s.Ancestors == nil && s.Stream.Second != "" {
 		s.Uptime, _ = peer.Uptime() // without it the fork counts as a restart, which asks a person
+	}
+	if err == nil && psynccost.Info(info).LacksBacklog() {
+		info, err = peer.Info()
+		s.Full = psynccost.Info(info).CheckMemory()
 	}
 	return s, err
 }

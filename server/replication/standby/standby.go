@@ -30,6 +30,8 @@ type Source struct {
 	// Ancestors is nil unless the source is an instance of a cluster. Others are judged by their Uptime.
 	Ancestors []lineage.Ancestor
 	Uptime    time.Duration
+	// Full is the harm that a link would do, because the source has no room for a backlog; nil: none is known.
+	Full error
 }
 
 // ParseSource reads the fields of INFO replication.

@@ -75,6 +75,8 @@ func passwordSecret(c *v1alpha1.LockstepCluster, user string) (*corev1.SecretKey
 		return nil, nil
 	case user == v1alpha1.DefaultUser:
 		return appPassword(c), nil
+	case i >= 0 && c.Spec.Users[i].PasswordSecret == nil:
+		return nil, fmt.Errorf("%s has only the hash of the password of user %q: connect as another user, and send AUTH", c.Name, user)
 	case i >= 0:
 		return c.Spec.Users[i].PasswordSecret, nil
 	}
