@@ -209,7 +209,7 @@ func (s *server) checkReply(r reply) {
 		return
 	case s.config.AppendFsync == "always":
 		survives = servertest.PowerLoss
-	case s.syncReplicas > 0 && s.buffered:
+	case s.syncReplicas > 0 && (s.buffered || r.write <= s.bufferedUpTo):
 	case s.syncReplicas > 0:
 		survives = servertest.PodLoss
 	case s.excusedAt >= r.made:

@@ -61,6 +61,7 @@ type memory struct {
 	terms                 int // counts the changes of what a reply promises
 	syncReplicas          int
 	buffered              bool // the operator lets shared memory count
+	bufferedUpTo          int  // the last write before that has ended
 	promised              promise
 	holderCount           holderCount
 	untimed               []int         // the writes of this iteration
@@ -375,6 +376,9 @@ func (s *server) noteTerms() {
 	n := s.node.Sync().Replicas
 	if !s.core.Quorum() {
 		n = 0 // checkGrace has the rule for a loss bound
+	}
+	if s.buffered {
+		s.bufferedUpTo = s.world.clients.next
 	}
 	if buffered := s.node.Sync().Buffered; n != s.syncReplicas || buffered != s.buffered {
 		s.syncReplicas, s.buffered, s.terms = n, buffered, s.terms+1
