@@ -46,6 +46,8 @@ type holding struct {
 	follows bool
 	// mayReturn says that it is no candidate now, and may become one with its data, because its volume exists.
 	mayReturn bool
+	// mayReturnWithLess is the same for an old primary that has lost writes which it was seen to have, as in a power loss.
+	mayReturnWithLess bool
 
 	// The instance is expected to become a candidate until these times, which are zero or past when it is not.
 	answersBy time.Time // it is only slower than the others to answer the fence
@@ -88,7 +90,8 @@ func (el election) drawUp(b Ballot, members []Member) account {
 		h.isEmpty, h.storedEpoch, h.bootHeardAt = holdsNothing(m), fencedAt(m, b.Epoch), m.View.BootHeardAt
 		h.busy = el.busyWithClients(b, m) && !Stalled(m.View.Status, el.silence)
 		h.follows, h.outOfReach = el.facts.usability(m) != unusable, el.outOfReach(m, h.standing)
-		h.mayReturn, h.keepsVolume = el.mayReturn(m, h.standing), m.Claim != ClaimDeleted
+		mayReturn, hasLess := el.mayReturn(m, h.standing), h.wasPrimary && m.View.rolledBack(el.lineage)
+		h.mayReturn, h.mayReturnWithLess, h.keepsVolume = mayReturn && !hasLess, mayReturn && hasLess, m.Claim != ClaimDeleted
 		el.boundData(&h, b, m)
 		el.expect(&h, b, m)
 		a.holdings = append(a.holdings, h)
@@ -197,7 +200,7 @@ func (el election) mayReturn(m Member, standing Standing) bool {
 	// A primary that has only given its role up lives on, with its data.
 	proof := endedHow(el.facts.oldPrimary(), el.obs.Members)
 	livesOn := proof == EndedUnknown || (proof == EndedRole && !leaving(m) && m.View.Exit.Proof == EndedUnknown && !restarted(m))
-	return (livesOn || m.Claim != ClaimEphemeral) && !el.source.primaryVolumeIsLost()
+	return (livesOn || m.Claim != ClaimEphemeral) && !el.source.primaryVolumeIsGone()
 }
 
 // restarted reports whether the last process that was heard of an instance has had no role yet.

@@ -166,6 +166,12 @@ func (ds dataSource) archiveEndIsFinal() bool {
 // primaryVolumeIsLost reports whether the old primary's volume is known to be gone, empty, or rolled back.
 func (ds dataSource) primaryVolumeIsLost() bool {
 	m, _ := ds.obs.Member(ds.facts.oldPrimary().Name)
+	return ds.primaryVolumeIsGone() || m.View.rolledBack(ds.lineage)
+}
+
+// primaryVolumeIsGone reports whether nothing is left of the old primary's data.
+func (ds dataSource) primaryVolumeIsGone() bool {
+	m, _ := ds.obs.Member(ds.facts.oldPrimary().Name)
 	if ds.facts.firstElection() || knownEmpty(m) || m.Claim == ClaimLost {
 		return true
 	}
@@ -174,7 +180,7 @@ func (ds dataSource) primaryVolumeIsLost() bool {
 		return false
 	}
 	hasNewVolume := st.InstanceID != ds.facts.oldPrimary().InstanceID
-	return hasNewVolume || holdsNothing(m) || m.View.rolledBack(ds.lineage)
+	return hasNewVolume || holdsNothing(m)
 }
 
 // holdsNothing reports whether an instance has finished loading, and has reported an empty data set.

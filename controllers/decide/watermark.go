@@ -39,6 +39,9 @@ func (w Watermark) supersededBy(st *instance.Status) bool {
 // rolledBack reports whether an instance that was heard has less of a lineage than it was seen to have.
 func (v View) rolledBack(l Lineage) bool {
 	st, mark := v.Status, v.Watermark
+	if st == nil {
+		return false
+	}
 	if mark.History.ReplicationID == l.Previous {
 		mark.Offset = min(mark.Offset, l.PreviousThrough) // the rest was a divergent tail
 	}

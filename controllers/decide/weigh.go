@@ -129,7 +129,7 @@ func (w weighing) waitsInVain() bool {
 	lostVolumes := 0
 	for _, g := range w.gaps() {
 		h := w.of(g.name)
-		if h.mayReturn || (h.answered && w.isAhead(h)) {
+		if h.mayReturn || ((h.answered || h.mayReturnWithLess) && w.isAhead(h)) {
 			return false
 		}
 		lostVolumes += oneIf(!h.hasAllSynced)

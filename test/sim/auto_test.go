@@ -109,7 +109,8 @@ func (w *world) giveUpAtCommit(chosen *server) {
 
 // targetStored lets a change between "with replicas" and "alone" often meet with a second fault, at any step of that change.
 func (w *world) targetStored(was, next *v1alpha1.LockstepCluster) {
-	if next.Status.SyncTarget == nil && was.Status.SyncTarget != nil && next.Status.SyncReplicas == 0 {
+	isOneInstance := next.Spec.Instances == 1 && len(next.Status.Voters) == 1
+	if was.Status.SyncTarget != nil && next.Status.SyncReplicas == 0 && (next.Status.SyncTarget == nil || isOneInstance) {
 		w.clients.answered = nil // the mode has ended
 	}
 	if was.Status.SyncReplicas == 0 && next.Status.SyncReplicas > 0 { // what a replica has got since is no longer a lone primary's
@@ -304,6 +305,11 @@ func TestWritersFareNoWorseThanInQuorum(t *testing.T) {
 // In this seed, a cluster in mode Quorum was changed to Auto and to one instance during an outage, and elected as in mode Async.
 func TestAQuorumsPromiseLastsUntilAutoBegins(t *testing.T) {
 	playSeeds(t, 1, func(uint64) *world { return scenario(mutation{quorum: true, auto: true, losesPower: true})(408) })
+}
+
+// In this seed, the old primary had the most after a power loss of all nodes, and was slower than the others to obey the election.
+func TestAPrimaryThatHasLostItsLastWritesIsStillAwaited(t *testing.T) {
+	playSeeds(t, 1, func(uint64) *world { return powerLossOfAll(851) })
 }
 
 // In this seed, an order to go on alone arrived after a deposed operator had raised the promise, on the strength of its own old order.

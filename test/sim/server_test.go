@@ -61,7 +61,8 @@ type memory struct {
 	terms                 int // counts the changes of what a reply promises
 	syncReplicas          int
 	buffered              bool // the operator lets shared memory count
-	bufferedUpTo          int  // the last write before that has ended
+	alone                 bool
+	bufferedUpTo          int // the last write before that has ended
 	promised              promise
 	holderCount           holderCount
 	untimed               []int         // the writes of this iteration
@@ -380,7 +381,7 @@ func (s *server) noteTerms() {
 	if s.buffered {
 		s.bufferedUpTo = s.world.clients.next
 	}
-	if buffered := s.node.Sync().Buffered; n != s.syncReplicas || buffered != s.buffered {
-		s.syncReplicas, s.buffered, s.terms = n, buffered, s.terms+1
+	if t := s.node.Sync(); n != s.syncReplicas || t.Buffered != s.buffered || t.Alone != s.alone {
+		s.syncReplicas, s.buffered, s.alone, s.terms = n, t.Buffered, t.Alone, s.terms+1
 	}
 }
