@@ -179,3 +179,27 @@ func TestARenewedCertificateIsFoundInItsFiles(t *testing.T) {
 		return nil
 	})
 }
+
+// TestManyClientsWithoutTLSAreProxiedOverIt, as in a default cluster. They are more than may shake hands at once.
+func TestManyClientsWithoutTLSAreProxiedOverIt(t *testing.T) {
+	t.Parallel()
+	c, ca := newCluster(t, longLease), newClientAuthority(t)
+	old := c.startEncrypted("demo-1", ca, "--lockstep-tls-plaintext", "yes")
+	next := c.startEncrypted("demo-2", ca) // which refuses plain text
+	old.lead(next)
+	next.caughtUp(old)
+	old.replicaOnline()
+	clients := make([]*servertest.Client, 50)
+	for i := range clients {
+		clients[i] = old.Client(t)
+		clients[i].Must("PONG", "PING")
+	}
+	changePrimary(old, next)
+	for i, client := range clients {
+		client.Send("SADD", "proxied", strconv.Itoa(i))
+	}
+	for _, client := range clients {
+		expectReplies(t, client, "1")
+	}
+	next.encryptedOrNot(ca).Must(strconv.Itoa(len(clients)), "SCARD", "proxied")
+}
