@@ -88,7 +88,7 @@ func start(t *testing.T, group string, limit int, client *redis.Client) (kill fu
 		t.Fatal(err)
 	}
 	defer dir.Close()
-	server := exec.Command("lockstep-server", "-", "--lockstep-managed", "no")
+	server := exec.Command("lockstep-server", "-", "--lockstep-managed", "no", "--port", "6379", "--tls-port", "0")
 	server.Stdin, server.Stdout, server.Stderr = strings.NewReader(desired.LiveConfig(c, int64(limit))), os.Stdout, os.Stderr
 	server.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(dir.Fd())}
 	if err := server.Start(); err != nil {
