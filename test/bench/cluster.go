@@ -112,7 +112,7 @@ func (c *cluster) add(p program, operator *tls.Config) error {
 	if err != nil {
 		return err
 	}
-	m := &node{server: s, api: instance.NewClient(loopback(port), operator), linkPort: s.port}
+	m := &node{server: s, api: instance.NewClient(loopback(port), operator), linkPort: s.tlsPort}
 	c.members = append(c.members, m)
 	st, err := m.await("has loaded its data", func(st *instance.Status) bool { return st.Loading == nil })
 	if err != nil {
@@ -140,7 +140,7 @@ func (c *cluster) promote(m *node, epoch uint64) error {
 func (c *cluster) follow(m, primary *node, epoch uint64) error {
 	if _, err := m.orders().Follow(context.Background(), instance.FollowRequest{
 		Epoch: epoch, LeaseMillis: c.lease.Milliseconds(),
-		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.linkPort},
+		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.linkPort, TLS: true},
 	}); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -49,14 +50,16 @@ func TestDeployed(t *testing.T) {
 	if testing.Short() {
 		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 20_000, Failovers: 1, Rows: rows}
 	}
-	missing := len(deployed.Setups)
+	missing := len(deployed.InManual)
 	for _, setup := range deployed.Setups {
 		t.Run(strings.NewReplacer(", ", "-", " ", "-").Replace(setup.String()), func(t *testing.T) {
 			report.Logf = t.Logf
 			if err := report.Measure(t.Context(), setup, deployContestants(t, setup)); err != nil {
 				t.Fatal(err)
 			}
-			missing--
+			if slices.Contains(deployed.InManual, setup) {
+				missing--
+			}
 		})
 	}
 	fmt.Printf("%s\n%s", report.Details(), report.Summary())
@@ -84,6 +87,9 @@ func specOfSetup(setup deployed.Setup) (spec v1alpha1.LockstepClusterSpec) {
 	}
 	if setup.TLS {
 		spec.TLS = &v1alpha1.TLSSpec{}
+	}
+	if setup.NoRewrites {
+		spec.Config = map[string]v1alpha1.DirectiveValue{"auto-aof-rewrite-percentage": "0"}
 	}
 	return spec
 }
@@ -118,11 +124,15 @@ func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestan
 	v1alpha1.SetDefaults(object)
 	object.Spec.MemoryPlan = v1alpha1.MemoryBuffered // the same backlog, which the peers can only keep in memory
 	peer := deployed.Peer{Setup: setup, Config: desired.Config(object), DownAfter: object.Spec.Failover.DetectionTimeout.Duration}
+	forClients := c.shareCertificate(&peer)
 	if setup.TLS {
-		ours.TLS = c.shareCertificate(&peer)
+		ours.TLS = forClients
 	}
 	all := []*deployed.Contestant{ours}
 	for name := range strings.SplitSeq(*deployedPeers, ",") {
+		if setup.Peers == deployed.PeersCompress && !strings.HasPrefix(name, "valkey") {
+			continue
+		}
 		program, err := peers.Server(name)
 		c.succeeds(err)
 		peer.Program, peer.Dir, peer.Host = program, t.TempDir(), stage.network.NewAddress()
