@@ -39,6 +39,7 @@ func TestAMoveOfSlotsMakesATrialIncomplete(t *testing.T) {
 
 // One SET of 100 MiB in the stream took 433 MiB, although the trial knew of a limit of 256.
 func TestALargeWriteIsInMemoryTwiceOrEndsTheTrial(t *testing.T) {
+	t.Parallel()
 	const value = 100 << 20
 	s := start(t, rig.Redis, "--repl-backlog-size", "128mb")
 	write := func() { s.Must("OK", "SET", "large", strings.Repeat("x", value)) }
