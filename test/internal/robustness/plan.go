@@ -227,7 +227,7 @@ func pairsAndBaselines(seed uint64) []Episode {
 func (e Episode) isBaseline() bool { return e.Condition == Conditions[0].Name && e.Kind == Kinds[0] }
 
 // cloudEpisodes are the pairs that imitate a cloud, each cloud's condition beside slow links in each drain, the upgrades of a
-// node pool in each durability, the Cases, and the shutdown of a node whose primary is ahead of its replicas.
+// node pool in each durability, the Cases, and a node's shutdown in mode Async.
 func cloudEpisodes(seed uint64) []Episode {
 	episodes := slices.DeleteFunc(pairsAndBaselines(seed), func(e Episode) bool { return !e.ImitatesCloud() })
 	for _, condition := range Conditions {
@@ -245,7 +245,10 @@ func cloudEpisodes(seed uint64) []Episode {
 	for _, c := range Cases {
 		episodes = append(episodes, c.episode(seed))
 	}
-	return append(episodes, choose(seed, "slow-links", "node-shutdown", async.Name)...)
+	for _, condition := range []string{"none", "slow-links"} {
+		episodes = append(episodes, choose(seed, condition, "node-shutdown", async.Name)...)
+	}
+	return episodes
 }
 
 // choose returns the episodes that have all of the names.
