@@ -199,7 +199,7 @@ func (e *episode) drainDuringScript() {
 }
 
 // restartNetworkAgent sets the taint that Cilium's operator sets while a node's agent is not ready:
-// https://github.com/cilium/cilium/blob/main/operator/watchers/node_taint.go
+// see `operator.setNodeTaints` in the values of its chart.
 func (e *episode) restartNetworkAgent() {
 	const taint = "node.cilium.io/agent-not-ready:NoSchedule"
 	e.begin(robustness.Fault{Name: "the node of " + e.primary + " has Cilium's taint"}, func() {
