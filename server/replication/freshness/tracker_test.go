@@ -75,7 +75,10 @@ func TestTheAgeIsKnownWhateverThePrimarysClockShows(t *testing.T) {
 }
 
 func TestAClockThatIsSetForwardHidesNoLag(t *testing.T) {
-	clock := func(sent time.Duration) time.Duration { return time.Hour*(1+sent/(9*time.Minute)) + sent }
+	clock := func(sent time.Duration) time.Duration {
+		steps := int64(sent / (9 * time.Minute))
+		return time.Duration(1+steps)*time.Hour + sent
+	}
 	if overrated, _ := play(clock, func(sent time.Duration) time.Duration { return sent / 4 }); overrated > clockSlack {
 		t.Errorf("the data was %v older than believed", overrated)
 	}
