@@ -156,7 +156,7 @@ func (c *cluster) shareCertificate(peer *deployed.Peer) *tls.Config {
 	var ca []byte
 	peer.CertFile, _ = export(desired.ClientSecretName("demo"), corev1.TLSCertKey)
 	peer.KeyFile, _ = export(desired.ClientSecretName("demo"), corev1.TLSPrivateKeyKey)
-	peer.CAFile, ca = export("demo-app", desired.TrustKey)
+	peer.CAFile, ca = export(desired.AppSecretName("demo"), desired.TrustKey)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(ca)
 	return &tls.Config{RootCAs: roots, ServerName: fmt.Sprintf("demo-rw.%s.svc", c.namespace)}
