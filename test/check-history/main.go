@@ -13,7 +13,7 @@ import (
 func main() {
 	files := os.Args[1:]
 	if len(files) == 0 || strings.HasPrefix(files[0], "-") {
-		fmt.Fprintln(os.Stderr, "usage: go run ./test/check-history FILE...\ndocs/internals/serializability.md describes the files.")
+		fmt.Fprintln(os.Stderr, "usage: go run ./test/check-history FILE...\ntest/check-history/README.md describes the files.")
 		os.Exit(2)
 	}
 	code := 0

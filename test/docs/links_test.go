@@ -12,7 +12,7 @@ import (
 )
 
 // pageInCode finds the pages that comments, messages, scripts and alerts name, but not those in other projects' URLs.
-var pageInCode = regexp.MustCompile(`(?:^|[^\w/-]|\W/|/lockstep/blob/main/)(docs/[\w./-]+\.md(?:#[\w-]+)?)`)
+var pageInCode = regexp.MustCompile(`(?:^|[^\w/-]|\\n|\W/|/lockstep/blob/main/)(docs/[\w./-]+\.md(?:#[\w-]+)?)`)
 
 // resolve returns a link's file, from the root, and its anchor.
 func resolve(from, link string) (file, anchor string) {
@@ -68,9 +68,12 @@ func TestDeadLinksAreFound(t *testing.T) {
 		"docs/a.md": {Data: []byte("# When `Stalled`, wait\n## Twice\n## Twice\n```\n# comment\n[a](code.md)\n```\n" +
 			"[a](#when-stalled-wait) [b](a.md#twice-1) [two\nlines](#comment) ![c](chart.svg) [d](../main.go) [e](https://example.com/x)")},
 		"main.go":    {Data: []byte("// See docs/a.md#twice, ../docs/b.md and https://example.com/docs/theirs.md.")},
+		"usage.go":   {Data: []byte(`"usage: x\ndocs/c.md has more"`)},
 		"rules.yaml": {Data: []byte("url: https://example.com/lockstep/blob/main/docs/a.md#gone")},
 	})
-	want := []string{"docs/a.md: #comment", "docs/a.md: chart.svg", "main.go: docs/b.md", "rules.yaml: docs/a.md#gone"}
+	want := []string{
+		"docs/a.md: #comment", "docs/a.md: chart.svg", "main.go: docs/b.md", "rules.yaml: docs/a.md#gone", "usage.go: docs/c.md",
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("found %q, want %q", got, want)
 	}
