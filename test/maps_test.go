@@ -8,11 +8,11 @@ import (
 	"testing"
 )
 
-// Newcomers find their way by docs/internals/finding-code.md and by the tables of files in doc.go. These
+// Newcomers find their way by docs/internals/code-map.md and by the tables of files in doc.go. These
 // tests fail when a function or a file that is named there has moved, and when a table lacks one.
 
 func TestTheCodeMapNamesFunctionsWhereTheyAre(t *testing.T) {
-	page, err := os.ReadFile("../docs/internals/finding-code.md")
+	page, err := os.ReadFile("../docs/internals/code-map.md")
 	if err != nil {
 		t.Fatal(err)
 	}

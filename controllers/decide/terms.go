@@ -1,6 +1,6 @@
 package decide
 
-// Words that recur in this package. docs/internals/glossary.md has the words of the whole project.
+// Words that recur in this package. docs/internals/code-map.md has the words of the whole project.
 //
 // Words with more than one meaning:
 //

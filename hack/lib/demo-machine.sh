@@ -4,7 +4,7 @@
 
 check_machine() {
 	[[ $(uname -s) == Linux || $CLUSTER == kind || $CLUSTER == current ]] ||
-		fail "the servers need Linux, and this is $(uname -s). Use 'make demo CLUSTER=kind', or a container as docs/reference/demo.md shows"
+		fail "the servers need Linux, and this is $(uname -s). Use 'make demo CLUSTER=kind', or a container as docs/quickstart.md shows"
 	if [[ -z ${EPOCHREALTIME:-} ]] || ! date --date @0 >/dev/null 2>&1; then
 		fail "this needs bash 5 and GNU coreutils first on the PATH. On macOS: brew install bash coreutils, and export PATH=\$(brew --prefix)/opt/coreutils/libexec/gnubin:\$(brew --prefix)/bin:\$PATH"
 	fi

@@ -244,9 +244,9 @@ func (r Report) nextLines() (lines []string) {
 	case Different:
 		if len(r.LackingTypes) > 0 {
 			return []string{"Delete the keys that Lockstep cannot store, or move them elsewhere, and run the trial again.",
-				"docs/reference/trial.md explains each finding."}
+				"docs/reference/migration.md explains each finding."}
 		}
-		return []string{"docs/reference/trial.md explains each finding. If Lockstep should have done better,", whereToReport}
+		return []string{"docs/reference/migration.md explains each finding. If Lockstep should have done better,", whereToReport}
 	case Same:
 	}
 	lines = []string{"docs/moving-in.md shows how to migrate. The data needs this spec, and more to grow:"}

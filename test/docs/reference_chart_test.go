@@ -13,6 +13,7 @@ const chartValues = "charts/lockstep/values.yaml"
 
 func chartPage(t *testing.T, m *markdown) {
 	m.paragraph("# Chart values")
+	m.paragraph("`lockstep-operator --help` lists the flags that `extraArgs` can pass to the operator.")
 	for _, chart := range [][2]string{{"The operator", chartValues}, {"A cluster or a shard set", "charts/lockstep-cluster/values.yaml"}} {
 		title, file := chart[0], chart[1]
 		var document yaml.Node
@@ -24,7 +25,6 @@ func chartPage(t *testing.T, m *markdown) {
 		m.table("value", "default", "description")
 		describeValues(t, m, "", document.Content[0])
 	}
-	describeFlags(t, m)
 }
 
 // describeValues writes a row for each leaf, and for each mapping that a "# --" comment describes as a whole.

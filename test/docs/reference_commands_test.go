@@ -17,9 +17,8 @@ func commandsPage(t *testing.T, m *markdown) {
 		group, _ := fields(commands[name])["group"].(string)
 		groups[group] = append(groups[group], strings.ToUpper(name))
 	}
-	m.paragraph("# Commands")
-	m.paragraph("`COMMAND DOCS NAME` describes a command with its arguments and subcommands, and `ACL CAT` lists the categories. " +
-		"See [the differences from Redis and Valkey](differences.md).")
+	m.paragraph("## All commands")
+	m.paragraph("`COMMAND DOCS NAME` describes a command with its arguments and subcommands, and `ACL CAT` lists the categories.")
 	m.table("group", "commands")
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
 		m.row(group, code(groups[group]...))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -17,14 +18,20 @@ type schema = apiextensions.JSONSchemaProps
 // kubernetesFields have types that Kubernetes documents. Spelt out, they would be most of the page.
 var kubernetesFields = []string{
 	"affinity", "tolerations", "topologySpreadConstraints", "podSecurityContext", "securityContext", "resources",
-	"conditions", "namespaceSelector", "podSelector", "ipBlock", "imagePullSecrets",
+	"conditions", "clients", "metrics", "imagePullSecrets",
 }
 
 // sameAs are the objects that have the fields of another one, which the page describes.
 var sameAs = map[string]string{
-	"spec.services.readOnly":     "spec.services.readWrite",
-	"spec.networkPolicy.metrics": "spec.networkPolicy.clients",
-	"spec.standby.tls":           "spec.bootstrap.replicaOf.tls",
+	"spec.services.readOnly":    "spec.services.readWrite",
+	"spec.podTemplate.metadata": "spec.inheritedMetadata",
+}
+
+// sharesWith are the objects that have some fields of another one, which the page describes earlier.
+var sharesWith = map[string]string{
+	"spec.bootstrap.recovery.archive": "spec.backup",
+	"spec.services.sentinel":          "spec.services.readWrite",
+	"spec.standby":                    "spec.bootstrap.replicaOf",
 }
 
 func anchor(path string) string { return strings.ToLower(strings.ReplaceAll(path, ".", "")) }
@@ -33,8 +40,12 @@ func anchor(path string) string { return strings.ToLower(strings.ReplaceAll(path
 var operatorsOwn = strings.Fields(`
 	accepted access ancestors failover hibernated imageWithoutAOF leaseMillis lossBound memoryPlan previousReplicationID
 	previousValidThrough primaryBootID primaryInstanceID problems selector slotFloor staleBelowOffset voters
-	lastMove nextOrdinal restored retry size.fallbackUntil
+	lastMove nextOrdinal restored retry backlog spreading syncReplicas syncTarget observedGeneration operatorSeenAt
+	backup.set backup.sizeBase lastFailover.fromBootID members.instanceID
 `)
+
+// reports are the objects of the status that get a table. Of the others, the page has only the description.
+var reports = strings.Fields("backup lastFailover lastLoss members standby")
 
 func crdPage(plural, hint string) func(*testing.T, *markdown) {
 	return func(t *testing.T, m *markdown) {
@@ -47,38 +58,51 @@ func crdPage(plural, hint string) func(*testing.T, *markdown) {
 		m.paragraph("# " + crd.Spec.Names.Kind)
 		m.paragraph(plain(top.Description))
 		m.paragraph(fmt.Sprintf("`apiVersion: %s/%s`. %s", crd.Spec.Group, version.Name, hint))
-		describeObject(m, "spec", top.Properties["spec"])
-		describeObject(m, "status", top.Properties["status"])
+		describeSpec(m, top, "spec")
+		describeStatus(m, top, "status")
 	}
 }
 
-// describeObject writes a section for the object, and then one for each object within it.
-func describeObject(m *markdown, path string, s schema) {
+// objectAt returns the object at a path such as spec.backup, or the elements of the list there.
+func objectAt(top *schema, path string) schema {
+	s := *top
+	for name := range strings.SplitSeq(path, ".") {
+		s = element(s.Properties[name])
+	}
+	return s
+}
+
+func sectionLink(text, path string) string { return fmt.Sprintf("[%s](#%s)", text, anchor(path)) }
+
+// describeSpec writes a section for the object at path, and then one for each object within it.
+func describeSpec(m *markdown, top *schema, path string) {
+	s := objectAt(top, path)
 	m.paragraph("## " + path)
-	if !strings.Contains(path, ".") { // the others are described in their parent's table
+	if path == "spec" { // the others are described in their parent's table
 		m.paragraph(plain(s.Description))
 	}
 	m.table("field", "type", "default", "description")
-	var nested []string
+	var nested, shared []string
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
-		if slices.Contains(operatorsOwn, strings.TrimPrefix(path+"."+name, "status.")) {
+		field, inner := s.Properties[name], path+"."+name
+		if other := sharesWith[path]; other != "" && reflect.DeepEqual(field, objectAt(top, other).Properties[name]) {
+			shared = append(shared, name)
 			continue
 		}
-		field := s.Properties[name]
 		kind, fallback := typeOf(field), ""
-		switch inner := element(field).Properties; {
-		case len(inner) == 0:
+		switch fields := element(field).Properties; {
+		case len(fields) == 0:
 		case name == "template":
 			kind = "[object](lockstepcluster.md#spec)"
-		case sameAs[path+"."+name] != "":
-			kind = fmt.Sprintf("[%s](#%s)", kind, anchor(sameAs[path+"."+name]))
+		case sameAs[inner] != "":
+			kind = sectionLink(kind, sameAs[inner])
 		case slices.Contains(kubernetesFields, name):
 			kind += ", as in Kubernetes"
-		case strings.HasSuffix(name, "Secret"), strings.HasPrefix(path, "status."):
-			kind += " with " + code(slices.Sorted(maps.Keys(inner))...)
+		case strings.HasSuffix(name, "Secret"):
+			kind += " with " + code(slices.Sorted(maps.Keys(fields))...)
 		default:
-			nested = append(nested, name)
-			kind = fmt.Sprintf("[%s](#%s)", kind, anchor(path+name))
+			nested = append(nested, inner)
+			kind = sectionLink(kind, inner)
 		}
 		if field.Default != nil {
 			fallback = literal(*field.Default)
@@ -87,8 +111,37 @@ func describeObject(m *markdown, path string, s schema) {
 		}
 		m.row(code(name), kind, fallback, plain(field.Description))
 	}
-	for _, name := range nested {
-		describeObject(m, path+"."+name, element(s.Properties[name]))
+	if len(shared) > 0 {
+		m.paragraph(fmt.Sprintf("These fields are as in %s: %s.", sectionLink(code(sharesWith[path]), sharesWith[path]), code(shared...)))
+	}
+	for _, inner := range nested {
+		describeSpec(m, top, inner)
+	}
+}
+
+// describeStatus writes a section for the object at path, and then one for each report within it.
+func describeStatus(m *markdown, top *schema, path string) {
+	s := objectAt(top, path)
+	m.paragraph("## " + path)
+	if path == "status" {
+		m.paragraph(plain(s.Description))
+	}
+	m.table("field", "description")
+	var nested []string
+	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		inner, label := path+"."+name, code(name)
+		below := strings.TrimPrefix(inner, "status.")
+		if slices.Contains(operatorsOwn, below) {
+			continue
+		}
+		if slices.Contains(reports, below) {
+			nested = append(nested, inner)
+			label = sectionLink(label, inner)
+		}
+		m.row(label, plain(s.Properties[name].Description))
+	}
+	for _, inner := range nested {
+		describeStatus(m, top, inner)
 	}
 }
 

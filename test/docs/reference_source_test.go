@@ -76,6 +76,9 @@ var bookkeeping = strings.Fields(`
 	revision generation made-for growth config-hash seed watch-backup-until adopting template created-by restored-from restored-for
 `)
 
+// conditionsOf finds the conditions with which the comment on some reasons begins.
+var conditionsOf = regexp.MustCompile(`^[^;.]+`)
+
 func conditionsPage(t *testing.T, m *markdown) {
 	m.paragraph("## Conditions")
 	m.paragraph("`Ready`, `Reconciling` and `Stalled` follow the conventions of kstatus.")
@@ -86,13 +89,16 @@ func conditionsPage(t *testing.T, m *markdown) {
 		m.row(code(c.value), plain(strings.TrimPrefix(c.comment, c.name+":")))
 	}
 
-	m.paragraph("## Reasons")
-	m.paragraph("Reasons are stable, so scripts may match them. `Ready` and `Stalled` may repeat the reason of another condition.")
+	m.paragraph("## Other reasons")
+	m.paragraph("These reasons say that all is well, or that the operator is at work. Reasons are stable, so scripts may match them.\n" +
+		"`Ready` and `Stalled` may repeat the reason of another condition.")
 	m.table("of", "reasons")
 	reasons := map[string][]string{}
 	for _, c := range apiConstants(t, "Reason") {
-		of := strings.TrimPrefix(c.comment, "Reasons of ")
-		reasons[of] = append(reasons[of], c.value)
+		if slices.Contains(needNobody, c.value) {
+			of := conditionsOf.FindString(strings.TrimSpace(strings.TrimPrefix(c.comment, "Reasons of ")))
+			reasons[of] = append(reasons[of], c.value)
+		}
 	}
 	for _, of := range slices.Sorted(maps.Keys(reasons)) {
 		m.row(plain(of), code(reasons[of]...))
@@ -103,6 +109,8 @@ func conditionsPage(t *testing.T, m *markdown) {
 			outcomes = append(outcomes, stringsIn(s)...)
 		}
 	}
+	explained := entries(t, "Backups and restores", "Shard sets")
+	outcomes = slices.DeleteFunc(outcomes, func(outcome string) bool { return slices.Contains(explained, outcome) })
 	m.row("BackupVerified and Recovered, once the job has finished", code(outcomes...))
 
 	var spellings []string
@@ -156,15 +164,3 @@ func metricsPage(t *testing.T, m *markdown) {
 }
 
 var metricName = regexp.MustCompile(`^lockstep_\w+_(total|seconds|bytes)$`)
-
-func describeFlags(t *testing.T, m *markdown) {
-	m.paragraph("## Flags of the operator")
-	m.paragraph("The chart sets most of them from its values, and passes `extraArgs` on.")
-	m.table("flag", "default", "description")
-	units := strings.NewReplacer(`"`, "", " * time.Second", "s", " * time.Minute", "m", "getenv(", "$", ")", "")
-	for _, call := range nodes[*ast.CallExpr](t, "cmd/lockstep-operator") {
-		if len(call.Args) == 4 && strings.HasSuffix(types.ExprString(call.Fun), "Var") {
-			m.row(code("--"+stringsIn(call.Args[1])[0]), code(units.Replace(types.ExprString(call.Args[2]))), plain(strings.Join(stringsIn(call.Args[3]), "")))
-		}
-	}
-}

@@ -19,10 +19,10 @@ func TestTheReferenceIsCurrent(t *testing.T) {
 	for name, generate := range map[string]func(*testing.T, *markdown){
 		"lockstepcluster.md":  crdPage("lockstepclusters", "`kubectl explain lsc` also has Kubernetes' own types, and the whole status."),
 		"lockstepbackup.md":   crdPage("lockstepbackups", "See [backup and recovery](../backup-recovery.md#take-a-backup-now)."),
-		"lockstepshardset.md": crdPage("lockstepshardsets", "For the fields of `spec.template`, run `kubectl explain lsc.spec`: the set's own CRD does not describe them."),
+		"lockstepshardset.md": crdPage("lockstepshardsets", "`kubectl explain` has all of `lss.status`, and the template as `lsc.spec`."),
 		"conditions.md":       conditionsPage,
 		"metrics.md":          metricsPage,
-		"commands.md":         commandsPage,
+		"../compatibility.md": commandsPage,
 		"chart-values.md":     chartPage,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -26,7 +26,7 @@ var furtherEvents = map[string]string{
 	"XREAD XREADGROUP XCLAIM": ": keymiss ", // with +, which 7.0 refuses before it looks
 }
 
-// differences are those from every server, of which the compatibility page speaks.
+// differences are those from every server, with the reason for each. docs/reference/differences.md links to this list.
 var differences = []difference{
 	{"FUNCTION", "when several functions exist already, which one the error names is not promised", func(_ [][]byte, o, th replyNode) bool {
 		const why = " already exists"

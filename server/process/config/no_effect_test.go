@@ -12,7 +12,7 @@ import (
 )
 
 // withoutEffect are the directives that are accepted and change nothing, and why
-// nobody misses the effect. docs/reference/configuration.md has this as a table.
+// nobody misses the effect. docs/reference/configuration.md lists their names.
 var withoutEffect = []struct{ directives, reason string }{
 	{"activedefrag active-defrag-cycle-max active-defrag-cycle-min active-defrag-cycle-us active-defrag-ignore-bytes active-defrag-max-scan-fields " +
 		"active-defrag-threshold-lower active-defrag-threshold-upper activerehashing jemalloc-bg-thread",
@@ -23,7 +23,7 @@ var withoutEffect = []struct{ directives, reason string }{
 	{"aof-disable-auto-gc aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble",
 		"files of the log that are not needed any more are always removed, it always begins with a snapshot and always has the time, and `rdb-save-incremental-fsync` is for all snapshots"},
 	{"no-appendfsync-on-rewrite", "a rewrite does not keep the log from the disk"},
-	{"rdb-version-check", "a file is [judged by its content](migration.md#the-newest-servers), not by its version"},
+	{"rdb-version-check", "a file is judged by its content, not by its version"},
 	{"rdbchecksum", "the server always writes and checks checksums"},
 	{"dual-channel-replication-enabled repl-rdb-channel replica-full-sync-buffer-limit", "one connection carries the snapshot and then the stream, which the primary keeps meanwhile"},
 	{"replica-ignore-disk-write-errors", "a replica whose disk fails continues, and its log says so"},
@@ -45,7 +45,8 @@ var withoutEffect = []struct{ directives, reason string }{
 	{"lazyexpire-nested-arbitrary-keys", "whatever meets a key whose time is over treats it as gone"},
 	{"dynamic-hz", "the number of clients does not affect how long a round of periodic work takes"},
 	{"loading-process-events-interval-bytes", "the server answers clients all the time while it loads data"},
-	{"tls-prefer-server-ciphers tls-session-cache-size tls-session-cache-timeout tls-auto-reload-interval", "see [TLS](#tls)"},
+	{"tls-prefer-server-ciphers tls-session-cache-size tls-session-cache-timeout tls-auto-reload-interval",
+		"the server chooses the cipher, resumes sessions by tickets, and reads certificates again when their files change"},
 	{"vset-force-single-threaded-execution", "there are no vector sets"},
 	{"array-slice-size array-sparse-kmax array-sparse-kmin", "there are no arrays"},
 	{"rdma-completion-vector rdma-rx-size", "there is no RDMA"},
@@ -153,19 +154,3 @@ func reads(code, field string) bool {
 }
 
 func inWord(r rune) bool { return r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r) }
-
-func TestTheConfigurationPageListsWhatHasNoEffect(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/configuration.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := strings.Cut(string(page), "| directives | why they change nothing |\n|---|---|\n")
-	table, _, _ := strings.Cut(rest, "\n\n")
-	var want []string
-	for _, row := range withoutEffect {
-		want = append(want, "| `"+strings.Join(strings.Fields(row.directives), "`, `")+"` | "+row.reason+" |")
-	}
-	if want := strings.Join(want, "\n"); strings.TrimSpace(table) != want {
-		t.Errorf("docs/reference/configuration.md has another table; it should be:\n%s", want)
-	}
-}

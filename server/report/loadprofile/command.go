@@ -15,7 +15,7 @@ func (p *Profiler) Spec() *command.Spec {
 	return &command.Spec{Name: "loadprofile", Arity: 1, Flags: flags, Run: p.cmdLoadProfile}
 }
 
-// cmdLoadProfile replies as docs/reference/diagnostics.md#the-headline-of-top-and-status describes.
+// cmdLoadProfile replies as docs/reference/diagnostics.md#load describes.
 func (p *Profiler) cmdLoadProfile(call *command.Call) {
 	if script := p.host.Running(); script != nil { // no window ends meanwhile
 		replyRunning(call.Out, script)
