@@ -5,13 +5,18 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/objects/scope"
+	"github.com/lockstep-db/lockstep/internal/servicename"
 )
 
 // origin is what an instance is told of the server to follow: nil unless the cluster moves in or is a standby.
@@ -19,6 +24,9 @@ func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
 	spec, originField := decide.Followed(p.Cluster)
 	if spec == nil {
 		return nil, nil
+	}
+	if err := checkPlaintext(ctx, p.Scope, spec, originField); err != nil {
+		return nil, err
 	}
 	o := &instance.Origin{Endpoint: instance.Endpoint{Host: spec.Host, Port: int(spec.Port)}, User: spec.Username}
 	var err error
@@ -58,4 +66,37 @@ func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
 		o.Standby.KeepData = st.Phase == v1alpha1.StandbyWaiting || st.Source != o.Address()
 	}
 	return o, nil
+}
+
+// mostAliases bounds a chain of Services of the type ExternalName.
+const mostAliases = 8
+
+// checkPlaintext refuses a link without TLS to a Service that only stands for a host outside Kubernetes. The API server
+// sees nothing but the Service's name.
+func checkPlaintext(ctx context.Context, s *scope.Scope, spec *v1alpha1.OriginSpec, field string) error {
+	if spec.TLS != nil || spec.Plaintext == v1alpha1.PlaintextAccepted || !servicename.Is(spec.Host) {
+		return nil
+	}
+	host := spec.Host
+	for range mostAliases {
+		namespace, name, isService := servicename.Parse(host, s.Cluster.Namespace)
+		if !isService {
+			break
+		}
+		service := &corev1.Service{}
+		err := s.Live.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, service)
+		switch {
+		case apierrors.IsNotFound(err), apierrors.IsForbidden(err): // an operator may be confined to other namespaces
+			return nil
+		case err != nil:
+			return fmt.Errorf("get the Service of %s.host: %w", field, err)
+		case service.Spec.Type != corev1.ServiceTypeExternalName:
+			return nil
+		}
+		host = service.Spec.ExternalName
+	}
+	refusal := fmt.Sprintf("%s.host %s leads to %s, outside Kubernetes, and the link has no TLS: "+
+		"set tls, or allow clear text with 'plaintext: Accepted' beside host", field, spec.Host, host)
+	s.Problem(v1alpha1.ReasonSpecInvalid, "%s", refusal)
+	return errors.New(refusal)
 }

@@ -65,6 +65,36 @@ func (s *scene) annotate(key, value string) {
 	}
 }
 
+func TestAServiceThatLeadsOutsideGetsNoClearTextWithoutConsent(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.newOrigin()
+	for name, leadsTo := range map[string]string{"old": "alias." + s.namespace + ".svc.cluster.local", "alias": "old.example"} {
+		service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name},
+			Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: leadsTo}}
+		if err := s.client.Create(t.Context(), service); err != nil {
+			t.Fatal(err)
+		}
+	}
+	spec := movingIn()
+	spec.Bootstrap.ReplicaOf.Host, spec.Bootstrap.ReplicaOf.Plaintext = "old", ""
+	s.create("demo", spec)
+	c := s.eventuallyCluster("the setting is named", func(c *v1alpha1.LockstepCluster) bool {
+		stalled := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionStalled)
+		return stalled != nil && strings.Contains(stalled.Message, "leads to old.example") &&
+			strings.Contains(stalled.Message, "plaintext: Accepted")
+	})
+	if b := c.Status.Bootstrap; b != nil && b.Link == "connected" {
+		t.Errorf("status.bootstrap is %+v", b)
+	}
+	consenting := c.DeepCopy()
+	consenting.Spec.Bootstrap.ReplicaOf.Plaintext = v1alpha1.PlaintextAccepted
+	if err := s.client.Patch(t.Context(), consenting, client.MergeFrom(c)); err != nil {
+		t.Fatal(err)
+	}
+	s.inStep()
+}
+
 func TestAClusterFollowsTheOldServerUntilTheCutover(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)

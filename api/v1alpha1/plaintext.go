@@ -1,9 +1,12 @@
 package v1alpha1
 
 import (
+	"net/url"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lockstep-db/lockstep/internal/servicename"
 )
 
 // The CRD refuses a Service, a source or an object store by which data may leave Kubernetes without TLS, unless that
@@ -36,7 +39,13 @@ func (b *BackupSpec) CarriedAccess() StoreAccess {
 	return access
 }
 
+// lacksTLS is false for a Service, which needs no consent. To give it all the same would admit one that leads outside.
 func (u StoreURL) lacksTLS() bool {
-	_, endpoint, hasEndpoint := strings.Cut(string(u), "endpoint=")
-	return hasEndpoint && !strings.HasPrefix(endpoint, "https")
+	_, rest, hasEndpoint := strings.Cut(string(u), "endpoint=")
+	if !hasEndpoint || strings.HasPrefix(rest, "https") {
+		return false
+	}
+	rest, _, _ = strings.Cut(rest, "&")
+	endpoint, err := url.Parse(strings.NewReplacer("%3A", ":", "%2F", "/").Replace(rest))
+	return err != nil || endpoint.User != nil || !servicename.Is(endpoint.Hostname())
 }

@@ -105,3 +105,17 @@ func TestASetFromBeforeTheRulesStillGetsShards(t *testing.T) {
 	_, answer = newAdmission(t).admit(t, cluster(toYAML(t, shard.Spec)), nil)
 	checkAnswer(t, answer, "")
 }
+
+func TestACopiedSpecGetsNoConsentForAService(t *testing.T) {
+	for endpoint, want := range map[string]v1alpha1.Plaintext{
+		"http://store:9000":                  "",
+		"http%3A%2F%2Fstore.shop.svc%3A9000": "",
+		"http://store.example.com":           v1alpha1.PlaintextAccepted,
+		"http://user@store":                  v1alpha1.PlaintextAccepted,
+	} {
+		backup := v1alpha1.BackupSpec{Destination: v1alpha1.StoreURL("s3://b?endpoint=" + endpoint + "&region=r")}
+		if got := backup.CarriedAccess().Plaintext; got != want {
+			t.Errorf("%s: plaintext is %q, want %q", endpoint, got, want)
+		}
+	}
+}

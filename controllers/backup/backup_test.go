@@ -118,6 +118,19 @@ func TestOnlyThePodsThatReachTheStoreGetItsIdentity(t *testing.T) {
 	}
 }
 
+func TestPodsRefuseClearTextUnlessTheSpecAcceptsIt(t *testing.T) {
+	for _, consent := range []v1alpha1.Plaintext{"", v1alpha1.PlaintextAccepted} {
+		c := backedUp()
+		c.Spec.Backup.Plaintext = consent
+		for _, pod := range []*corev1.Pod{desired.ArchiverPod(c, desired.PodInputs{}, ""), desired.DrillPod(c, desired.PodInputs{})} {
+			env := pod.Spec.Containers[0].Env
+			if refuses := slices.Contains(env, corev1.EnvVar{Name: control.EnvRefusePlaintext, Value: "true"}); refuses != (consent == "") {
+				t.Errorf("with plaintext %q, the environment is %v", consent, env)
+			}
+		}
+	}
+}
+
 func TestDrillsFollowTheScheduleAndAFailureIsRepeatedSooner(t *testing.T) {
 	c, now := backedUp(), noon
 	r := &Controller{Client: fake.NewClientBuilder().Build(), Now: func() time.Time { return now }}

@@ -177,6 +177,9 @@ func sibling(server *corev1.Container, name, program string, args ...string) cor
 func admitToStore(pod *corev1.Pod, to *corev1.Container, access v1alpha1.StoreAccess) {
 	pod.Spec.ServiceAccountName = cmp.Or(access.ServiceAccountName, pod.Spec.ServiceAccountName)
 	to.Env = append(to.Env, corev1.EnvVar{Name: control.EnvNamespace, Value: pod.Namespace})
+	if access.Plaintext != v1alpha1.PlaintextAccepted { // the Secret may name an endpoint, and a Service may lead anywhere
+		to.Env = append(to.Env, corev1.EnvVar{Name: control.EnvRefusePlaintext, Value: "true"})
+	}
 	onAzure := slices.ContainsFunc(to.Args, func(arg string) bool { return strings.Contains(arg, "=azblob://") })
 	if onAzure && access.ServiceAccountName != "" && access.CredentialsSecret == nil {
 		access.PodLabels = with(map[string]v1alpha1.LabelValue{labelAzureIdentity: "true"}, access.PodLabels)

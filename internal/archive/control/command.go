@@ -50,6 +50,10 @@ const NewestHistory = "newest"
 // EnvNamespace is the default of FlagNamespace.
 const EnvNamespace = "LOCKSTEP_ARCHIVE_NAMESPACE"
 
+// EnvRefusePlaintext, unless it is empty, refuses each request without TLS that would leave Kubernetes. An endpoint that the
+// location's URL shows to be outside is exempt, because the API server has judged that URL.
+const EnvRefusePlaintext = "LOCKSTEP_REFUSE_PLAINTEXT"
+
 // EnvMaxMemory has restore end with NeedsMemory, before it downloads anything, if the data would need more memory than
 // so many bytes.
 const EnvMaxMemory = "LOCKSTEP_RESTORE_MAXMEMORY"

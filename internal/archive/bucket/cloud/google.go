@@ -35,6 +35,8 @@ func (c *cloud) openGoogle(ctx context.Context, u *url.URL, o Options) error {
 	}
 	// Without the first option the SDK looks for credentials of its own.
 	options := []option.ClientOption{option.WithTokenSource(tokens), option.WithTelemetryDisabled(), storage.WithJSONReads()}
+	// With STORAGE_EMULATOR_HOST, the driver would take the default client, which nothing watches or guards.
+	options = append(options, option.WithHTTPClient(&client.Client))
 	if endpoint := u.Query().Get("endpoint"); endpoint != "" {
 		options = append(options, option.WithEndpoint(strings.TrimSuffix(endpoint, "/")+"/storage/v1/"))
 	}

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/internal/archive/bucket"
 	"github.com/lockstep-db/lockstep/internal/archive/bucket/directory"
+	"github.com/lockstep-db/lockstep/internal/archive/control"
 )
 
 // Options are the settings that are not part of a location's URL.
@@ -52,6 +54,10 @@ func Open(ctx context.Context, location string, o Options) (bucket.Bucket, error
 	}
 	c := &cloud{transport: http.DefaultTransport.(*http.Transport).Clone(), log: cmp.Or(o.Log, slog.New(slog.DiscardHandler))}
 	c.transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}
+	if os.Getenv(control.EnvRefusePlaintext) != "" {
+		guard := &plaintextGuard{stated: statedHost(u), proxy: c.transport.Proxy, canonical: net.DefaultResolver.LookupCNAME}
+		c.transport.Proxy = guard.route
+	}
 	c.transport.MaxIdleConnsPerHost = bucket.MaxParallel
 	// HTTP/2 would send the retry of a stalled request over the same connection.
 	c.transport.Protocols = new(http.Protocols)

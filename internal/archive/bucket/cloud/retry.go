@@ -41,7 +41,7 @@ func (c *cloud) do(ctx context.Context, what string, request func(context.Contex
 		case errors.Is(err, errStalled):
 			patience *= 3
 		}
-		if n == attempts || patience > lastPatience || reply.refused() {
+		if n == attempts || patience > lastPatience || reply.refused() || errors.Is(err, errPlaintext) {
 			if code := s3Code(err); code != "" { // the SDK has it at the end of a long text
 				what = code + ": " + what
 			}
@@ -74,6 +74,7 @@ func (r reply) refused() bool {
 // watch travels in a request's context, through the SDK to the transport.
 type watch struct {
 	progress func()
+	abort    func(cause error)
 	reply    atomic.Value
 }
 
@@ -85,11 +86,14 @@ func attempt(ctx context.Context, patience time.Duration, request func(context.C
 	defer cancel(nil)
 	stall := time.AfterFunc(patience, func() { cancel(errStalled) })
 	defer stall.Stop()
-	w := &watch{progress: func() { stall.Reset(patience) }}
+	w := &watch{progress: func() { stall.Reset(patience) }, abort: cancel}
 	err := request(context.WithValue(ctx, watchKey{}, w))
 	if err != nil && errors.Is(context.Cause(ctx), errStalled) {
 		// Not wrapped: callers take a cancellation for their own.
 		return reply{}, fmt.Errorf("%w for %v (%s)", errStalled, patience, err.Error())
+	}
+	if cause := context.Cause(ctx); err != nil && errors.Is(cause, errPlaintext) {
+		return reply{}, cause
 	}
 	last, _ := w.reply.Load().(reply)
 	return last, err

@@ -61,7 +61,7 @@ func (c *cloud) s3Client(ctx context.Context, query url.Values) (*s3.Client, err
 	}
 	// The credential providers get the private CA too: a store may run its own STS.
 	httpClient := awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
-		t.TLSClientConfig = c.transport.TLSClientConfig.Clone()
+		t.TLSClientConfig, t.Proxy = c.transport.TLSClientConfig.Clone(), c.transport.Proxy
 		t.MaxIdleConnsPerHost, t.Protocols = c.transport.MaxIdleConnsPerHost, c.transport.Protocols
 	})
 	settings, err := config.LoadDefaultConfig(ctx, config.WithHTTPClient(httpClient),
