@@ -23,3 +23,17 @@ func TestTheArchiverHarmsItsSourceOnlyWithConsent(t *testing.T) {
 		})
 	}
 }
+
+func TestASourceThatCannotBeCheckedIsFollowedOnlyWithConsent(t *testing.T) {
+	t.Parallel()
+	source, l := servertest.StartRedis(t, "--repl-diskless-sync-delay", "0"), newDirectory(t)
+	admin := source.Client(t)
+	admin.Must("OK", "ACL", "SETUSER", "archiver", "on", ">secret", "+ping", "+replconf", "+psync")
+	asUser := "--source=redis://archiver:secret@" + source.Addr
+	l.start(asUser).await("+info").kill()
+	l.start(asUser, "--allow-full").await("--allow-full --allow-primary").kill()
+	if admin.Info()["repl_backlog_active"] != "0" {
+		t.Error("the source has a backlog")
+	}
+	l.start(asUser, "--allow-full", "--allow-primary").await("base complete").stop()
+}

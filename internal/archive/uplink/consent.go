@@ -40,14 +40,15 @@ func (c Consent) Check(source psynccost.Info) error {
 	return nil
 }
 
-// checkConsent asks the very server that PSYNC would reach. One that refuses INFO cannot be judged, and is followed.
+// checkConsent asks the very server that PSYNC would reach. One that refuses INFO may come to either harm.
 func (l *Link) checkConsent() error {
 	if l.Info != nil || (l.consent.AllowFull && l.consent.AllowPrimary) {
 		return nil
 	}
 	text, err := l.AskInfo()
-	if errors.Is(err, errInfoRefused) {
-		return nil
+	if errors.Is(err, errInfoForbidden) {
+		return &HarmError{fmt.Errorf("it is not known whether following would harm the source, because %w", err),
+			"Allow the user +info, or accept any harm with --" + FlagAllowFull + " --" + FlagAllowPrimary}
 	}
 	if err != nil {
 		return err

@@ -29,11 +29,11 @@ const SilenceTimeout = time.Minute
 
 // The refusals of a source.
 var (
-	ErrNotAllowed = errors.New("the archiver needs a user with +ping +replconf +psync")
+	ErrNotAllowed = errors.New("the archiver needs a user with +ping +replconf +psync +info")
 	ErrNoSnapshot = errors.New("it refused a snapshot")
 	ErrFullResync = errors.New("it refused a partial resync")
 
-	errInfoRefused = errors.New("it refused INFO")
+	errInfoForbidden = errors.New("it does not allow INFO")
 )
 
 // Dialer connects to sources.
@@ -165,8 +165,8 @@ func (l *Link) AskInfo() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if refusal, refused := strings.CutPrefix(header, "-"); refused {
-		return "", fmt.Errorf("%w: %.200q", errInfoRefused, refusal)
+	if strings.HasPrefix(header, "-NOPERM") || strings.HasPrefix(header, "-ERR") { // other errors, such as BUSY, pass
+		return "", fmt.Errorf("%w: %.200q", errInfoForbidden, header[1:])
 	}
 	length, err := strconv.Atoi(strings.TrimPrefix(header, "$"))
 	if err != nil || length < 0 || length > longest {
