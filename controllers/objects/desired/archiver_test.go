@@ -2,6 +2,7 @@ package desired
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -44,5 +45,27 @@ func TestAPatternReachesTheReaderAsItWasWritten(t *testing.T) {
 	pod := ReaderPod(withSpec(t, "backup: {destination: 's3://b'}"), PodInputs{}, "search", []string{"--match=$(NAME)*"})
 	if args := pod.Spec.Containers[0].Args; !slices.Contains(args, "--match=$$(NAME)*") {
 		t.Errorf("got %q", args)
+	}
+}
+
+func TestTheSpecOfAReaderNamesNoKey(t *testing.T) {
+	c := withSpec(t, "backup: {destination: 's3://b'}")
+	pod := ReaderPod(c, PodInputs{}, "restore-keys", []string{"--match=token=$$(A)", "--as=token:old", "--db=1"})
+	secret := HideKeyNames(pod, "x")
+	reader := pod.Spec.Containers[0]
+	if text := reader.String(); strings.Contains(text, "token") {
+		t.Errorf("the container is %s", text)
+	}
+	args := strings.Join(reader.Args, " ")
+	for _, env := range reader.Env {
+		if from := env.ValueFrom; from != nil && from.SecretKeyRef.Name == secret.Name {
+			args = strings.ReplaceAll(args, "$("+env.Name+")", string(secret.Data[from.SecretKeyRef.Key]))
+		}
+	}
+	if !strings.HasSuffix(args, " --match=token=$$(A) --as=token:old --db=1") {
+		t.Errorf("the program gets %s", args)
+	}
+	if HideKeyNames(ReaderPod(c, PodInputs{}, "list", nil), "x") != nil {
+		t.Error("a listing gets a Secret")
 	}
 }

@@ -3,6 +3,7 @@ package desired
 import (
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,4 +44,27 @@ func RestoreKeysPod(c *v1alpha1.LockstepCluster, in PodInputs, user string, pass
 	mountCertificates(c, pod)
 	addArg(reader, control.FlagInto, target.String())
 	return pod
+}
+
+// HideKeyNames moves the arguments of a ReaderPod that name keys into a Secret, whose name ends with the suffix. The role view
+// reads pods, and the names of keys are often session tokens. The Secret is nil if there are no such arguments.
+func HideKeyNames(pod *corev1.Pod, suffix string) *corev1.Secret {
+	secret := &corev1.Secret{Data: map[string][]byte{}}
+	secret.Namespace, secret.Name, secret.OwnerReferences = pod.Namespace, pod.GenerateName+suffix, slices.Clone(pod.OwnerReferences)
+	reader := &pod.Spec.Containers[0]
+	for i, arg := range reader.Args {
+		flag, value, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
+		if flag != control.FlagMatch && flag != control.FlagAs {
+			continue
+		}
+		name := "LOCKSTEP_KEYS_" + strconv.Itoa(len(secret.Data))
+		secret.Data[name] = []byte(strings.ReplaceAll(value, "$$", "$")) // the kubelet expands nothing in a Secret's value
+		from := &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}, Key: name}
+		reader.Env = append(reader.Env, corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: from}})
+		reader.Args[i] = control.Arg(flag, "$("+name+")")
+	}
+	if len(secret.Data) == 0 {
+		return nil
+	}
+	return secret
 }

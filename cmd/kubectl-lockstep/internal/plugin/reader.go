@@ -3,9 +3,11 @@ package plugin
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -46,7 +48,13 @@ func (p *plugin) readerImage(ctx context.Context, c *v1alpha1.LockstepCluster) (
 var errOOMKilled = errors.New("the data does not fit the pod's memory limit")
 
 // runReader runs a pod until it has had enough memory. Older data can be much larger than the cluster is today.
-func (p *plugin) runReader(ctx context.Context, pod *corev1.Pod) error {
+func (p *plugin) runReader(ctx context.Context, pod *corev1.Pod) (err error) {
+	if secret := desired.HideKeyNames(pod, strings.ToLower(rand.Text()[:10])); secret != nil {
+		if err := p.client.Create(ctx, secret); err != nil {
+			return fmt.Errorf("create the Secret with the names of the keys: %w", err)
+		}
+		defer func() { err = errors.Join(err, p.cleanUp(ctx, secret)) }()
+	}
 	for doublings := 0; ; doublings++ {
 		err := p.runReaderOnce(ctx, pod.DeepCopy())
 		reader := &pod.Spec.Containers[0]
@@ -57,6 +65,13 @@ func (p *plugin) runReader(ctx context.Context, pod *corev1.Pod) error {
 		podmemory.Double(reader)
 		fmt.Fprintf(p.Out, "The pod was OOM-killed at %v. Starting again with %v.\n", &limit, reader.Resources.Limits.Memory())
 	}
+}
+
+// cleanUp deletes an object, also after Ctrl-C.
+func (p *plugin) cleanUp(ctx context.Context, object client.Object) error {
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+	defer cancel()
+	return client.IgnoreNotFound(p.client.Delete(last, object))
 }
 
 // runReaderOnce runs a pod to its end, prints its log, and deletes it.
@@ -70,11 +85,7 @@ func (p *plugin) runReaderOnce(ctx context.Context, pod *corev1.Pod) (err error)
 	if err := p.client.Create(ctx, pod); err != nil {
 		return fmt.Errorf("create the pod that reads the archive: %w", err)
 	}
-	defer func() {
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second) // also after Ctrl-C
-		defer cancel()
-		err = errors.Join(cmp.Or(context.Cause(ctx), err), client.IgnoreNotFound(p.client.Delete(last, pod)))
-	}()
+	defer func() { err = errors.Join(cmp.Or(context.Cause(ctx), err), p.cleanUp(ctx, pod)) }()
 	if _, err := p.awaitReader(ctx, pod.Name, func(s corev1.ContainerState) bool { return s.Running != nil }); err != nil {
 		return err
 	}
