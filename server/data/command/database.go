@@ -96,7 +96,21 @@ func (c *Call) databases() int64 {
 	return int64(c.Keyspace.Databases())
 }
 
-func runDBSize(c *Call) { c.Out.Int(int64(c.DB.Len() - c.DB.HiddenLen())) }
+// countAtOnce is how many keys DBSIZE counts for a shard that has just started, in a few milliseconds.
+const countAtOnce = 32 << 10
+
+const errStillCounting ReplyError = "LOADING This shard is still counting its keys after a start. Try again in a moment."
+
+func runDBSize(c *Call) {
+	if !c.Keyspace.Counted() {
+		c.Keyspace.Step(countAtOnce)
+	}
+	if !c.Keyspace.Counted() { // keys that a move has left behind would count
+		c.Fail(errStillCounting)
+		return
+	}
+	c.Out.Int(int64(c.DB.Len() - c.DB.HiddenLen()))
+}
 
 func runSwapDB(c *Call) {
 	a, ok := c.swapArg(1, errSwapFirst)
