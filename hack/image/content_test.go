@@ -47,6 +47,17 @@ func TestImageRunsItsProgramWithoutRoot(t *testing.T) {
 	}
 }
 
+// Without dir, the server keeps its data where it was started.
+func TestTheImageWorksInTheFolderThatItsUserMayWrite(t *testing.T) {
+	image, err := tarball.ImageFromPath(packed(t, "--folder", "/data", "--file", "hello=/etc/hello"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if file, err := image.ConfigFile(); err != nil || file.Config.WorkingDir != "/data" {
+		t.Errorf("the configuration is %+v (%v)", file, err)
+	}
+}
+
 func TestLayerHasEachFolderBeforeWhatIsInIt(t *testing.T) {
 	image, err := tarball.ImageFromPath(packed(t, "--folder", "/data", "--file", "hello=/etc/hello"), nil)
 	if err != nil {
