@@ -129,7 +129,7 @@ func (c *conn) followsRedirects() bool { return c.has(flagRedirect) && c.server.
 func (s *Server) state() admit.State {
 	cfg, now := s.config, s.leaseTime()
 	state := admit.Observe(s.core, now) | s.pause.State() |
-		flagIf(s.migrating > 0 || s.aof.HoldsWrites() || s.saver.HoldsWrites(), admit.Congested) |
+		flagIf(s.migrating > 0 || s.aof.HoldsWrites() || s.saver.HoldsWrites() || s.repl.promotion.HoldsWrites(), admit.Congested) |
 		flagIf(s.eviction.HoldsWrites(), admit.Throttled) |
 		flagIf(s.aof.PacesWrites(), admit.AwaitsDisk) |
 		flagIf(s.loader.Loading(), admit.Loading) |
@@ -140,8 +140,8 @@ func (s *Server) state() admit.State {
 		flagIf(s.saver.Failed() && cfg.StopWritesOnBgsaveError && len(cfg.Save) > 0, admit.SaveFailed) |
 		flagIf(cfg.MinReplicasToWrite > 0 && cfg.MinReplicasMaxLag > 0 && s.repl.Good() < cfg.MinReplicasToWrite, admit.FewReplicas) |
 		flagIf(s.managed.users.awaited, admit.UsersUnknown)
-	if state.Any(admit.MayLag) && !s.managed.freshness.Fresh(now) && cfg.ReplicaServeStaleData != "yes" {
-		wasFresh := s.managed.freshness.WasFresh()
+	if state.Any(admit.MayLag|admit.Following) && !s.repl.freshness.Fresh(now) && cfg.ReplicaServeStaleData != "yes" {
+		wasFresh := s.repl.freshness.WasFresh()
 		state |= flagIf(wasFresh, admit.Outdated) | flagIf(!wasFresh, admit.Unproven)
 	}
 	if !state.Any(admit.Following) {
@@ -153,6 +153,7 @@ func (s *Server) state() admit.State {
 	return state | flagIf(cfg.ReplicaReadOnly && !cfg.Managed, admit.ReadOnlyReplica) |
 		flagIf(s.repl.Stale() && cfg.ReplicaServeStaleData == "no", admit.Stale) |
 		flagIf(s.shard != nil && !s.hasData(), admit.Unsynced) |
+		flagIf(state.Any(admit.Replica) && s.managed.copies.Excluded(), admit.Excluded) |
 		flagIf(s.repl.failover.state == replication.FailoverInProgress, admit.FailingOver) |
 		flagIf(!state.Any(admit.Relay) && s.proxy.Accepts(), admit.Proxying) // if the role has come back, there is no successor
 }

@@ -21,7 +21,6 @@ import (
 	"github.com/lockstep-db/lockstep/server/net/reactor"
 	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/process/declared"
-	"github.com/lockstep-db/lockstep/server/replication/freshness"
 	"github.com/lockstep-db/lockstep/server/replication/relay"
 	"github.com/lockstep-db/lockstep/server/replication/role"
 	"github.com/lockstep-db/lockstep/server/report/keystats"
@@ -63,8 +62,7 @@ type managedState struct {
 	leaseEnd     *reactor.Timer // when the lease ends unless it is renewed
 	refusal      toldRefusal
 	relay        *relay.Relay
-	freshness    *freshness.Keeper // nil: not managed
-	node         *shard.Node       // becomes Server.shard when the server has slots
+	node         *shard.Node // becomes Server.shard when the server has slots
 	// serviceLagsUntil is on the clock: see mayBeByService.
 	serviceLagsUntil time.Duration
 	lateClients      lateClients

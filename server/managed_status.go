@@ -133,9 +133,7 @@ func (s *Server) managedTick() {
 	if s.managed.copies != nil && !s.loader.Loading() {
 		s.managed.copies.Tick()
 	}
-	if s.managed.freshness != nil {
-		s.managed.freshness.Tick(s.clock.Mono)
-	}
+	s.repl.freshness.Tick(s.clock.Mono)
 	s.managed.mover.Tick()
 	s.settle(s.publish())
 	s.expectTick(s.managed.published) // settle may have put it off
@@ -244,7 +242,7 @@ func (s *Server) readVerdict(now time.Duration) instance.ReadVerdict {
 	if s.config.ReplicaServeStaleData == "yes" {
 		return instance.ReadsAnyAge
 	}
-	return s.managed.freshness.Reads(now)
+	return s.repl.freshness.Reads(now)
 }
 
 // standaloneStatus fills in the role of a server without an operator.

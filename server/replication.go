@@ -13,6 +13,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/client/pause"
 	"github.com/lockstep-db/lockstep/server/disk/aof"
 	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
+	"github.com/lockstep-db/lockstep/server/disk/promotion"
 	"github.com/lockstep-db/lockstep/server/process/config"
 	"github.com/lockstep-db/lockstep/server/replication"
 	"github.com/lockstep-db/lockstep/server/replication/commit"
@@ -36,7 +37,9 @@ type replState struct {
 	checks         *replcheck.Checker
 	replayedChecks *replcheck.Replay // nil: a replay passes over consistency checks, as at a start
 
-	failover failover
+	failover  failover
+	freshness *freshness.Keeper
+	promotion promotion.Keeper
 
 	input, output int64 // bytes of replication links
 }
@@ -50,8 +53,8 @@ func (s *Server) initReplication(disk aof.FS) {
 	s.managed.relay = relay.New(host, s.core, s.log, &s.managed.running)
 	r.WallClock = func() int64 { return s.clock.UnixMilli }
 	r.SnapshotSize = func() int64 { return int64(s.keyspace.Entries()) }
+	r.freshness = freshness.New(r.Node, s.managed.machine, s.managed.relay)
 	if s.config.Managed {
-		s.managed.freshness = freshness.New(r.Node, s.managed.machine, s.managed.relay)
 		s.core.SetLogin(instance.ReplicationUser, "")
 		s.restoreUsers()
 	}
@@ -119,7 +122,7 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 	s.observers.Tail = nil
 	s.managed.relay.RoleChanged(s.managed.alive, change)
 	if m := &s.managed; m.machine != nil && change.To == commit.Primary {
-		m.freshness.WasCurrent(s.clock.Mono, s.clock.Mono)
+		s.repl.freshness.WasCurrent(s.clock.Mono, s.clock.Mono)
 		m.mover.Promoted(m.machine.RoleEpoch(), m.slotFloor)
 	} else {
 		m.mover.Demoted()
@@ -127,6 +130,7 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 	switch change.To {
 	case commit.Primary:
 		s.receiver.ForgetTail() // from now on the status is about this term as the primary
+		s.repl.promotion.Leads()
 		s.log.SetRole('M')
 		s.keepClients()
 		s.releaseHeld() // clients may wait for a successor, which this server has turned out to be itself
@@ -134,6 +138,7 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 		s.keepClients()
 		s.beganToFollow(change)
 	case commit.Replica:
+		s.repl.promotion.Follows(change.Target.String())
 		s.aimPassing(change)
 		s.beganToFollow(change)
 		if change.Was == instance.RolePrimary {
@@ -152,6 +157,10 @@ func (h linkHost) RoleChanged(change commit.RoleChange) {
 func (s *Server) beganToFollow(change commit.RoleChange) {
 	if change.Led {
 		s.aof.TryReadingAgain()
+	}
+	if change.Led && !s.config.Managed {
+		handsOver := change.Target.TakeOver != nil
+		s.repl.freshness.Demoted(s.clock.Mono, linkHost{s}.DataIsEmpty() && !handsOver)
 	}
 	s.log.SetRole('S')
 	// While the target of a FAILOVER may still refuse, clients wait for what will come of it.

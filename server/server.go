@@ -30,6 +30,7 @@ import (
 	"github.com/lockstep-db/lockstep/server/disk/aof"
 	"github.com/lockstep-db/lockstep/server/disk/datadir/live"
 	"github.com/lockstep-db/lockstep/server/disk/persist"
+	"github.com/lockstep-db/lockstep/server/disk/promotion"
 	"github.com/lockstep-db/lockstep/server/net/proxy"
 	"github.com/lockstep-db/lockstep/server/net/reactor"
 	"github.com/lockstep-db/lockstep/server/net/resp"
@@ -205,6 +206,12 @@ func New(o Options) (*Server, error) {
 	s.usersChanged()
 	s.dataFile.Init(partsHost{linkHost{s}}, s.log, &s.clock, &s.files.locks)
 	if err := s.dataFile.Own(); err != nil {
+		return nil, err
+	}
+	s.repl.promotion.Host = promotion.Host{Config: linkHost{s}.Config, Warningf: s.log.Warningf, MayWrite: s.dataFile.MayWrite,
+		OnFiles: s.onDataFiles, ResumeWrites: s.resumeRequests}
+	if err := s.repl.promotion.Resume(); err != nil {
+		s.dataFile.Release()
 		return nil, err
 	}
 	if err := s.initManaged(); err != nil {

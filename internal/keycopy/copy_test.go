@@ -155,7 +155,7 @@ func TestEvictionsAreAFailure(t *testing.T) {
 
 func TestAReplicaWithoutDataPrunesNothing(t *testing.T) {
 	to := servertest.Start(t, "--requirepass", "a/b")
-	from := servertest.Start(t, "--replicaof", "127.0.0.1", fmt.Sprint(to.Port))
+	from := servertest.Start(t, "--replicaof", "127.0.0.1", fmt.Sprint(to.Port), "--replica-serve-stale-data", "yes") // as in Redis
 	target := to.Client(t)
 	target.Must("OK", "AUTH", "a/b")
 	fill(target, 1, 1)
@@ -169,7 +169,7 @@ func TestAReplicaWithoutDataPrunesNothing(t *testing.T) {
 func TestACopyOfAReplicaThatHasLostItsPrimaryIsNotKnownToBeWhole(t *testing.T) {
 	primary := servertest.Start(t, "--repl-diskless-sync-delay", "0")
 	fill(primary.Client(t), 1, 1)
-	from := servertest.Start(t, "--replicaof", "127.0.0.1", fmt.Sprint(primary.Port))
+	from := servertest.Start(t, "--replicaof", "127.0.0.1", fmt.Sprint(primary.Port), "--replica-serve-stale-data", "yes")
 	from.Client(t).AwaitInfo("replication", "master_link_status", "up")
 	primary.Stop(t)
 	from.Client(t).AwaitInfo("replication", "master_link_status", "down")

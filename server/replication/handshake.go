@@ -2,6 +2,7 @@ package replication
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -53,6 +54,10 @@ type Introduction struct {
 	Compression string
 	FrameFormat string
 	Freshness   string
+	// AsksInfo sends INFO before PSYNC, unless the primary has said where its stream ends. Redis and Valkey never do.
+	AsksInfo bool
+	// NoPSYNC says that the connection only asks, and so leaves out what Redis would count as an error.
+	NoPSYNC bool
 }
 
 // Hello is the part of the handshake that only servers of one cluster understand.
@@ -93,6 +98,7 @@ type stage uint8
 const (
 	stagePing stage = iota
 	stageReplies
+	stageInfo
 	stagePSYNC
 	stageHeader
 	stageDone
@@ -109,6 +115,9 @@ type Handshake struct {
 	// Peer describes the stream of a primary of the same cluster; nil when the primary
 	// has not described it.
 	Peer *Lineage
+	// Position is where the stream of a primary outside a cluster ends; nil when the primary has not said.
+	Position *Lineage
+	info     infoReply
 }
 
 // NewHandshake begins a handshake; send what Start returns.
@@ -120,7 +129,7 @@ func (h *Handshake) Start() []byte { return command("PING") }
 // Stage names how far the handshake has come, in words for ROLE and logs.
 func (h *Handshake) Stage() string {
 	switch h.stage {
-	case stagePing, stageReplies, stagePSYNC:
+	case stagePing, stageReplies, stageInfo, stagePSYNC:
 		return "handshake"
 	}
 	return "sync"
@@ -149,6 +158,8 @@ func (h *Handshake) line(line string) Step {
 		return h.pong(line)
 	case stageReplies:
 		return h.reply(line)
+	case stageInfo:
+		return h.infoLine(line)
 	case stagePSYNC:
 		return h.psync(line)
 	case stageHeader:
@@ -200,7 +211,9 @@ func (h *Handshake) introduce() []byte {
 		}
 	}
 	say(capabilities...)
-	say("REPLCONF", "version", readsLike)
+	if !h.intro.NoPSYNC {
+		say("REPLCONF", "version", readsLike)
+	}
 	if e := h.intro.Hello; e != nil {
 		say("REPLCONF", "lockstep-hello", strconv.FormatUint(e.Epoch, 10), e.InstanceID)
 	}
@@ -229,20 +242,47 @@ func (h *Handshake) reply(line string) Step {
 			step.Warning = what + ": " + line[1:]
 		}
 	}
-	if rest, ok := strings.CutPrefix(line, "+OK "); ok && what == "REPLCONF lockstep-hello" {
-		if l, ok := parseLineage(rest); ok {
+	if l, described := parseLineage(strings.TrimPrefix(line, "+OK ")); described {
+		switch what {
+		case "REPLCONF lockstep-hello":
 			h.Peer = &l
+		case "REPLCONF capa":
+			h.Position = &l
 		}
 	}
-	if len(h.awaited) == 0 {
-		h.stage = stagePSYNC
-		args := []string{"PSYNC", h.intro.ID, strconv.FormatInt(h.intro.Next, 10)}
-		if h.intro.Failover {
-			args = append(args, "FAILOVER")
-		}
-		step.Send = command(args...)
+	switch {
+	case len(h.awaited) > 0:
+	case h.intro.AsksInfo && h.Position == nil:
+		h.stage, step.Send = stageInfo, command("INFO", "replication")
+	default:
+		step.Send = h.askForStream()
 	}
 	return step
+}
+
+// infoLine takes a line of the reply to INFO. A refusal does not keep a replica from following.
+func (h *Handshake) infoLine(line string) Step {
+	step := Step{Event: Progressed}
+	if !h.info.take(line) {
+		return step
+	}
+	if h.Position = h.info.position(h.intro.ID); h.Position == nil {
+		h.info.refusal = cmp.Or(h.info.refusal, "it names no offset")
+	}
+	step.Send = h.askForStream()
+	return step
+}
+
+// InfoRefusal says why INFO has not shown where the primary's stream ends; empty if it has, or was not sent.
+func (h *Handshake) InfoRefusal() string { return h.info.refusal }
+
+func (h *Handshake) askForStream() []byte {
+	h.stage = stagePSYNC
+	args := []string{"PSYNC", h.intro.ID, strconv.FormatInt(h.intro.Next, 10)}
+	if h.intro.Failover {
+		args = append(args, "FAILOVER")
+	}
+	return command(args...)
 }
 
 // loginHint says what would help when the primary wants a password.

@@ -22,6 +22,9 @@ type Lineage struct {
 // TellsFreshness is the capability by which a replica asks for Lineage.FreshFor. Replicas of 0.8.0 take no further word.
 const TellsFreshness = "lockstep-freshness"
 
+// TellsPosition is the capability by which a standalone replica asks for a Lineage in the reply to its capabilities.
+const TellsPosition = "lockstep-position"
+
 // The extremes of Lineage.FreshFor, some 35 years. They are whole milliseconds, as the wire form is.
 const (
 	NoLimit    = time.Millisecond << 40

@@ -119,7 +119,16 @@ func TestAReplicaThatDiffersIsFoundAndRepairedUnderWrites(t *testing.T) {
 	c.eventually("a new check", func(o *v1alpha1.LockstepCluster) bool { return o.Status.Consistency.Last.ID != before })
 	c.says(consistent, v1alpha1.ReasonReplicaDiffers, "spec.paused")
 	c.readersGoTo("demo-ro", "demo-2")
-	c.mustHold("demo-3", "secret:key", "wrong")
+	rig.Until(t, "the excluded replica refuses reads", func() error {
+		reply, err := c.clientOf("demo-3").Get(t.Context(), "secret:key").Result()
+		if err == nil {
+			t.Fatalf("the excluded replica answers %q", reply)
+		}
+		if strings.Contains(err.Error(), "awaits a repair") {
+			return nil
+		}
+		return err
+	})
 
 	t.Log("it is repaired, proved, and gets readers again")
 	c.mergeSpec(`{"paused": false, "consistencyChecks": null}`)

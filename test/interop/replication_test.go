@@ -468,6 +468,7 @@ func TestCutTransferKeepsTheOldData(t *testing.T) {
 	primary.do("CONFIG", "SET", "rdb-key-save-delay", "100") // microseconds a key: a snapshot of 20 seconds
 	replica := start(t, lockstep)
 	replica.do("SET", "mine", "1")
+	replica.do("CONFIG", "SET", "replica-serve-stale-data", "yes") // however long the transfer takes to begin
 	link := newProxy(t, primary)
 	replica.do("REPLICAOF", "127.0.0.1", link.Port())
 	replica.until("a transfer under way", func() (bool, string) {

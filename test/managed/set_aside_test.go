@@ -144,3 +144,30 @@ func TestAFindingOutlastsARestartAndHasAnyFullResyncSetTheDataAside(t *testing.T
 	odd.Client(t).Must("0", "EXISTS", "only-here")
 	odd.replacedData().Must("right", "GET", "only-here")
 }
+
+// A pool keeps its connections to a replica that has left the Services.
+func TestAnExcludedReplicaAnswersNoRead(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, longLease)
+	primary, odd := c.start("demo-1"), c.start("demo-2")
+	primary.lead(odd)
+	reader := odd.Client(t)
+	reader.Must("OK", "DEBUG", "DIVERGE", "SET", "key", "wrong")
+	record := func(verdict instance.Verdict) {
+		st := odd.status()
+		request := instance.RecordRequest{InstanceID: st.InstanceID, Revision: st.Copy.Revision}
+		request.Finding.Verdict = verdict
+		odd.must(odd.api.Record(odd.ctx(), request))
+	}
+	record(instance.VerdictDisputed) // a person has to compare the values
+	reader.Must("wrong", "GET", "key")
+	record(instance.VerdictExcluded)
+	if reply := reader.Do("GET", "key"); !refused(reply, "MASTERDOWN") {
+		t.Errorf("the answer is %v", reply)
+	}
+	if _, err := reader.Read(); err == nil {
+		t.Error("the connection stays")
+	}
+	record("")
+	odd.Client(t).Must("1", "EXISTS", "key")
+}

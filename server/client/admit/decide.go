@@ -143,7 +143,7 @@ func refuse(why Reason) Verdict {
 	switch {
 	case why&(AtPrimary|Moved|Unroutable) != 0:
 		return Verdict{Action: Redirect, Reason: why}
-	case why&(wrongInstance|MaxClients|TooOld) != 0: // a reader's pool, too, would keep its connection to the wrong instance
+	case why&(wrongInstance|MaxClients|TooOld|Differs) != 0: // a reader's pool, too, would keep its connection to the wrong instance
 		return Verdict{Action: Disconnect, Reason: why}
 	}
 	return Verdict{Action: Refuse, Reason: why}

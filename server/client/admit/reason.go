@@ -40,6 +40,7 @@ const (
 	NoCopy                               // a read, on an instance that has yet to receive the data, or to catch up once
 	MayBeStale                           // a read in quorum mode, while another primary may have newer data
 	TooOld                               // a read, on an instance whose data is not known to be fresh any more
+	Differs                              // a read, on a replica that consistency checks have excluded
 	MonitorMode                          // a client in MONITOR may not access keys
 	ScriptMayNotWrite                    // a read-only script declares or tries a write
 
@@ -64,8 +65,8 @@ const (
 		StillLoading | ScriptBusy | MonitorMode
 	// writeReasons are the reasons for which the server takes no writes.
 	writeReasons = wrongInstance | NoMemory | NoDisk | ReadOnly | NoQuorum | NoReplicas
-	// readReasons are the reasons for which the server's data may be too old to read.
-	readReasons = NoRoleToRead | NoCopy | MayBeStale | TooOld
+	// readReasons are the reasons for which the server's data may be too old, or wrong.
+	readReasons = NoRoleToRead | NoCopy | MayBeStale | TooOld | Differs
 )
 
 // entries says how each Entry differs from a Request. Every reason that an entry does not waive applies.
@@ -131,7 +132,7 @@ func slotReasons(c Command, s State) Reason {
 	case publishes(c.Flags):
 		forPrimary = c.Session&FromShard == 0
 	case c.Class&ForSubscribers == 0:
-		forPrimary = c.Session&ReadsReplicas == 0 || s.Any(Unsynced|Unproven|Outdated)
+		forPrimary = c.Session&ReadsReplicas == 0 || s.Any(Unsynced|Unproven|Outdated|Excluded)
 	}
 	redirectsToPrimary := s.Any(Following) && forPrimary
 	return when(c.Class&NoSlot != 0, Unroutable) | when(c.Class&HeldSlot != 0, SlotHeld) |
@@ -176,7 +177,8 @@ func serverReasons(c Command, s State) Reason {
 		when(reads && s.Any(Unassigned), NoRoleToRead) | // the data that the instance has loaded may be of any age
 		when(reads && s.Any(Unproven), NoCopy) | // nil would say that a key does not exist
 		when(reads && s.Any(Unconfirmed), MayBeStale) |
-		when(reads && s.Any(Outdated), TooOld)
+		when(reads && s.Any(Outdated), TooOld) |
+		when(reads && s.Any(Excluded), Differs)
 }
 
 // changeReasons returns the reasons for which the server's role, disk or replicas forbid a write, or a published

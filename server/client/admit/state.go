@@ -44,8 +44,9 @@ const (
 	ReadOnlyReplica // a replica without an operator, with replica-read-only
 	Stale           // the link to the primary is down, and replica-serve-stale-data is off
 	Unsynced        // a shard's replica whose first full resync is not complete
-	Unproven        // an instance of a cluster that has no data yet, or knows nothing of its data's age
-	Outdated        // an instance of a cluster that cannot show any more that its data is fresh
+	Unproven        // a server that has no copy of the data yet, or knows nothing of its data's age
+	Outdated        // a server that cannot show any more that its data is fresh
+	Excluded        // a replica whose data differs from that of the primary and a majority
 	Loading         // the data set is being loaded
 	Busy            // a script has run for longer than busy-reply-threshold
 	OutOfMemory     // above maxmemory, and eviction has failed

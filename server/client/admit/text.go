@@ -42,6 +42,7 @@ var texts = map[Reason]command.ReplyError{
 	NoCopy:       "MASTERDOWN This instance has not received the current data yet. Try again when it has caught up." + anyAge,
 	TooOld:       "MASTERDOWN This instance is too far behind, or cannot show that it is not. Connect again to reach another." + anyAge,
 	MayBeStale:   "MASTERDOWN Another instance may be the primary by now, and have newer data. Connect again to reach the primary.",
+	Differs:      "MASTERDOWN This replica's data differs from its primary's, and awaits a repair. Connect again to reach another.",
 	// A client in MONITOR counts as a replica, as in Redis: the client could not tell replies from the commands that it
 	// is shown.
 	MonitorMode: "ERR Replica can't interact with the keyspace",

@@ -73,6 +73,9 @@ func HoldsData(dir string) bool {
 	return slices.ContainsFunc([]string{SnapshotName, LogDirName, LogName}, func(name string) bool { return exists(filepath.Join(dir, name)) })
 }
 
+// HasFiles reports whether the snapshot or the log's directory exists.
+func (l Layout) HasFiles() bool { return exists(l.Snapshot) || exists(l.Log.Dir) }
+
 // singlePath is where Redis before version 7 keeps its log, as one file.
 func (l Layout) singlePath() string { return filepath.Join(l.Dir, l.Log.Name) }
 

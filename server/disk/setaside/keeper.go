@@ -83,6 +83,9 @@ func (k *Keeper) State() *instance.CopyState {
 // InDoubt reports whether the record asks for the data to be set aside before any full resync.
 func (k *Keeper) InDoubt() bool { return copyrecord.InDoubt(k.record) }
 
+// Excluded reports whether the data is known to differ from that of the primary and a majority.
+func (k *Keeper) Excluded() bool { return k.record.Finding.Verdict == instance.VerdictExcluded }
+
 // Record carries out the operator's request.
 func (k *Keeper) Record(request instance.RecordRequest, answer func(*instance.Error)) {
 	var refusal *instance.Error

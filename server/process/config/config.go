@@ -171,7 +171,7 @@ type Config struct {
 	ReplicaOf              *Address // nil: not a replica
 	MasterAuth             string
 	MasterUser             string
-	ReplicaServeStaleData  string // yes, no or auto, which refuses reads in a cluster when the data may be too old
+	ReplicaServeStaleData  string // yes, no or auto, which refuses reads when the data may be too old
 	StandbyStaleAfter      int    // lockstep-standby-stale-after, seconds
 	ReplicaReadOnly        bool
 	ReplicaIgnoreMaxmemory bool

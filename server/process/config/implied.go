@@ -16,9 +16,6 @@ func (l *loader) imply() error {
 	if !l.given["appendonly"] && c.impliesAppendOnly() {
 		c.AppendOnly, c.AppendOnlyImplied = true, true
 	}
-	if c.Managed && !l.given["replica-serve-stale-data"] {
-		c.ReplicaServeStaleData = "auto"
-	}
 	namesItsAOF := l.given["appenddirname"] || l.given["appendfilename"]
 	if c.Managed || namesItsAOF || c.DBFilename == Default().DBFilename {
 		return nil

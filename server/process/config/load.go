@@ -95,7 +95,7 @@ func Default() *Config {
 		AOFLoadTruncated: true, AutoAOFRewritePercent: 100, AutoAOFRewriteMinSize: 64 << 20,
 		StopWritesOnBgsaveError: true,
 		LoadingProcessEvents:    2 << 20,
-		ReplicaServeStaleData:   "yes", StandbyStaleAfter: 60,
+		ReplicaServeStaleData:   "auto", StandbyStaleAfter: 60,
 		ReplicaReadOnly: true, ReplicaIgnoreMaxmemory: true, ReplicaPriority: 100, ReplicaAnnounced: true,
 		ReplDisklessSync: true, ReplDisklessSyncDelay: 5, ReplDisklessLoad: "disabled", ReplPingReplicaPeriod: 10, ReplTimeout: 60,
 		PropagationErrorBehavior: "ignore", ReplBacklogSize: 1 << 20, ReplBacklogTTL: 3600, MinReplicasMaxLag: 10,

@@ -1,7 +1,7 @@
-// Package freshness knows until when an instance of a cluster may answer reads: for as long as the instance can show that
+// Package freshness knows until when a server may answer reads: for as long as the server can show that
 // its data was current at most instance.StaleAfter ago. The evidence depends on the role:
 //
-//	primary     its lease, during which no other primary accepts writes
+//	primary     its lease, during which no other primary accepts writes. A standalone primary needs none
 //	replica     it has reached the offset that its primary named when the replica asked, and the stream's timestamps have
 //	            advanced since. A replica is never fresh for longer than its primary says to be
 //	relay       it has reached the offset that the server outside named when the relay asked

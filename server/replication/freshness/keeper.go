@@ -33,7 +33,7 @@ const (
 // Keeper gathers the evidence about one instance's data.
 type Keeper struct {
 	node    *link.Node
-	machine *role.Machine
+	machine *role.Machine // nil: the server is standalone
 	origin  Origin
 
 	tracker
@@ -85,7 +85,7 @@ func (k *Keeper) Left(now time.Duration) time.Duration {
 // Told implements link.Freshness.
 func (k *Keeper) Told(primary replication.Lineage, askedAt time.Duration) {
 	limit := instance.StaleAfter
-	if k.machine.FollowsOrigin() {
+	if k.followsOrigin() {
 		limit = k.origin.StaleAfter()
 	}
 	if primary.FreshFor != replication.NeverFresh {
@@ -97,6 +97,25 @@ func (k *Keeper) Told(primary replication.Lineage, askedAt time.Duration) {
 func (k *Keeper) WasCurrent(at, now time.Duration) {
 	k.update(now)
 	k.extend(at + instance.StaleAfter)
+}
+
+// Demoted is for a standalone primary that becomes a replica. Its data was current until now. But a server that awaits its
+// first copy has none, and nil would say that the primary's keys do not exist.
+func (k *Keeper) Demoted(now time.Duration, awaitsCopy bool) {
+	k.WasCurrent(now, now)
+	if awaitsCopy {
+		k.forget()
+	}
+}
+
+func (k *Keeper) followsOrigin() bool { return k.machine != nil && k.machine.FollowsOrigin() }
+
+// isCurrent reports whether no other server has newer data. A standalone primary knows of no other.
+func (k *Keeper) isCurrent(now time.Duration) bool {
+	if k.machine == nil {
+		return k.node.Leads()
+	}
+	return k.machine.MayReply(now)
 }
 
 // Tick has a replica ask its primary if the evidence runs out.
@@ -118,7 +137,7 @@ func (k *Keeper) update(now time.Duration) {
 	}
 	switch {
 	case !n.Whole():
-	case k.machine.FollowsOrigin():
+	case k.followsOrigin():
 		k.reach(position{history: n.History().ID, offset: n.Offset()}, now)
 		if lag, known := k.origin.Lag(); known {
 			k.extend(now - lag + k.origin.StaleAfter())
@@ -126,7 +145,7 @@ func (k *Keeper) update(now time.Duration) {
 		if k.ledAt != 0 { // a cluster that has been demoted
 			k.extend(k.ledAt + k.origin.StaleAfter())
 		}
-	case k.machine.MayReply(now):
+	case k.isCurrent(now):
 		k.ledAt = now
 		k.extend(now + instance.StaleAfter)
 	case n.Follows():

@@ -37,6 +37,8 @@ func (f *Feed) learnCapability(name string) {
 		f.fieldTimes = timesInAnyManner
 	case replication.TellsFreshness:
 		f.wantsFreshness = true
+	case replication.TellsPosition:
+		f.wantsPosition = true
 	case replication.DropsFieldTTLs:
 		f.fieldTimes = timesUnwanted
 	}

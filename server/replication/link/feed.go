@@ -52,6 +52,7 @@ type Feed struct {
 	eof            bool
 	psync2         bool
 	wantsFreshness bool // see replication.TellsFreshness
+	wantsPosition  bool // see replication.TellsPosition; until the reply
 	rdbOnly        bool
 	archiver       bool // it holds no data, and counts for nothing
 	fieldTimes     fieldTimes

@@ -1,6 +1,8 @@
 package link
 
 import (
+	"cmp"
+	"fmt"
 	"syscall"
 	"time"
 
@@ -30,6 +32,12 @@ func (u *Uplink) tellFreshness(primary replication.Lineage) {
 	}
 }
 
+// asksStandalone reports whether this is a server without an operator whose reads depend on its primary's word.
+func (u *Uplink) asksStandalone() bool {
+	c := u.node.Host.Config()
+	return u.node.Freshness != nil && !c.Managed && c.ReplicaServeStaleData != "yes"
+}
+
 // question is a handshake without PSYNC, by which a replica learns where its primary's stream ends. It has a connection of
 // its own, because on the link the answer would wait behind all that the replica lacks.
 type question struct {
@@ -43,9 +51,9 @@ type question struct {
 }
 
 // AskFreshness begins a question, whose answer goes to Node.Freshness. It reports false, and does nothing, while another
-// one is open, or no stream flows from an instance of the cluster.
+// one is open, or an answer would not help.
 func (u *Uplink) AskFreshness() bool {
-	if u.question != nil || u.phase != streaming || u.to.Hello == nil {
+	if u.question != nil || !u.mayAsk() {
 		return false
 	}
 	q := &question{uplink: u}
@@ -53,6 +61,18 @@ func (u *Uplink) AskFreshness() bool {
 	q.timeout = u.node.Clock.After(instance.StaleAfter, u.endQuestion) // a later answer would prove nothing
 	q.cancel = u.node.Host.Dial(u.to, q.dialed)
 	return true
+}
+
+// longResync is from when on the offset that a full resync has named will be too old at its end.
+const longResync = instance.StaleAfter * 7 / 10
+
+// mayAsk is false for a relay, which watches its origin anyway.
+func (u *Uplink) mayAsk() bool {
+	if u.phase == streaming {
+		return u.to.Hello != nil || u.asksStandalone()
+	}
+	resyncs := u.phase == greeting || u.phase == copying
+	return resyncs && u.asksStandalone() && u.node.Clock.Now()-u.dialedAt > longResync
 }
 
 func (u *Uplink) endQuestion() {
@@ -77,7 +97,9 @@ func (q *question) dialed(socket Socket, err error) {
 		err = socket.SetReadable(q.readable)
 	}
 	q.askedAt, q.buf = u.node.Clock.Now(), make([]byte, ReadSize)
-	q.handshake = replication.NewHandshake(u.introduction())
+	in := u.introduction()
+	in.NoPSYNC, in.AsksInfo = true, in.Hello == nil
+	q.handshake = replication.NewHandshake(in)
 	if err != nil || !q.send(q.handshake.Start()) {
 		u.endQuestion()
 	}
@@ -104,16 +126,27 @@ func (q *question) take(p []byte) (goesOn bool) {
 	for q.in = append(q.in, p...); ; {
 		n, step := q.handshake.Consume(q.in)
 		q.in = q.in[n:]
-		switch {
+		switch told := cmp.Or(q.handshake.Peer, q.handshake.Position); {
 		case step.Event == replication.Wait:
 			return true
-		case q.handshake.Peer != nil:
-			q.uplink.node.Freshness.Told(*q.handshake.Peer, q.askedAt)
+		case told != nil:
+			q.uplink.node.Freshness.Told(*told, q.askedAt)
+			return false
+		case q.handshake.InfoRefusal() != "":
+			q.uplink.tellUnanswered(q.handshake.InfoRefusal())
 			return false
 		case step.Event != replication.Progressed || q.handshake.Introduced():
 			return false
 		case len(step.Send) > 0 && !q.send(step.Send):
 			return false
 		}
+	}
+}
+
+func (u *Uplink) tellUnanswered(refusal string) {
+	text := fmt.Sprintf("Reads are refused unless this replica can tell its lag, and the primary does not answer INFO (%.200s): "+
+		"allow masteruser +info, or set replica-serve-stale-data yes", refusal)
+	if line, due := u.unanswered.Tell(text, u.node.Clock.Now()); due {
+		u.node.Logger.Warningf("%s", line)
 	}
 }

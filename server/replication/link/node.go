@@ -38,7 +38,7 @@ type Node struct {
 
 	// Guard protects the data from a primary outside the cluster; nil: any full resync is taken.
 	Guard Guard
-	// Freshness is nil unless an operator manages this server.
+	// Freshness knows how old the data may be; nil: nobody asks.
 	Freshness Freshness
 	// WallClock returns the Unix time in milliseconds; nil: this server writes no timestamps.
 	WallClock func() int64

@@ -132,6 +132,10 @@ func (f *Feed) Introduce(words [][]byte) (reply, refusal string) {
 			return "", refusal
 		}
 	}
+	if n := f.node; f.wantsPosition && n.Freshness != nil {
+		f.wantsPosition = false
+		return "OK " + replication.SpellLineage(n.history, n.Offset()) + replication.SpellFreshness(n.Freshness.Left(n.Clock.Now())), ""
+	}
 	return "OK", ""
 }
 

@@ -101,6 +101,7 @@ type Uplink struct {
 	everUp         bool
 	upSince        time.Duration // of the present stream
 	failure        repeated.Line
+	unanswered     repeated.Line // questions about the primary's offset
 	lastError      string
 	deferral       string // see Deferral
 	lastSync       instance.SyncKind
@@ -171,6 +172,10 @@ func (u *Uplink) introduction() replication.Introduction {
 	}
 	if n.Freshness != nil && in.Hello != nil {
 		in.Freshness = replication.TellsFreshness
+	}
+	if u.asksStandalone() {
+		// A full resync names the offset itself, and data that is still fresh can wait for a question.
+		in.Freshness, in.AsksInfo = replication.TellsPosition, n.resumable && n.Freshness.Left(n.Clock.Now()) <= 0
 	}
 	if login := u.via.Login; login != nil {
 		in.User, in.Password = login.User, login.Password
@@ -249,7 +254,11 @@ func (u *Uplink) greet() {
 			u.promised = true
 			if u.via.Hello == nil { // a server outside the cluster names its offset only here
 				history := replication.NewHistory(step.ID)
-				u.tellFreshness(replication.Lineage{History: history, End: step.Offset, FreshFor: replication.NoLimit})
+				offered := replication.Lineage{History: history, End: step.Offset, FreshFor: replication.NoLimit}
+				if told := u.handshake.Position; told != nil {
+					offered.FreshFor = told.FreshFor
+				}
+				u.tellFreshness(offered)
 			}
 			u.copy = fullCopy{id: step.ID, offset: step.Offset, peer: u.handshake.Peer}
 			u.tookOver()
@@ -271,6 +280,9 @@ func (u *Uplink) tookOver() {
 	if peer := u.handshake.Peer; peer != nil && u.to.Source == nil {
 		u.primaryHad, u.primaryHistory = peer.End, peer.History
 		u.tellFreshness(*peer)
+	}
+	if told := u.handshake.Position; told != nil {
+		u.tellFreshness(*told)
 	}
 	if tell := u.to.TakeOver; tell != nil {
 		u.to.TakeOver = nil

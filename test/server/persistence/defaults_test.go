@@ -162,6 +162,72 @@ func TestAKilledContainerLosesNothingWithItsSharedMemory(t *testing.T) {
 	}
 }
 
+func TestAPromotedServerKeepsItsWritesAlthoughItsFlagsSayReplicaof(t *testing.T) {
+	t.Parallel()
+	for name, promote := range map[string]func(old, next *servertest.Client){
+		"REPLICAOF NO ONE": func(_, next *servertest.Client) { next.Must("OK", "REPLICAOF", "NO", "ONE") },
+		"FAILOVER": func(old, next *servertest.Client) {
+			old.Must("OK", "FAILOVER")
+			old.AwaitInfo("replication", "master_link_status", "up")
+			old.Must("OK", "REPLICAOF", "NO", "ONE") // as after its own restart
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			old, dir := servertest.Start(t, "--repl-diskless-sync-delay", "0"), t.TempDir()
+			host, port, _ := strings.Cut(old.Addr, ":")
+			source := old.Client(t)
+			source.Must("1", "INCR", "n")
+			start := func(role string) (rig.Server, *servertest.Client) {
+				t.Helper()
+				s, c := startPlain(t, dir, "--replicaof", host, port)
+				if got := c.Info("replication")["role"]; got != role {
+					t.Fatalf("the role is %s, want %s", got, role)
+				}
+				if role == "slave" {
+					c.AwaitInfo("replication", "master_link_status", "up")
+				}
+				return s, c
+			}
+			s, c := start("slave")
+			servertest.Until(t, "the replica is online", func() error { return lacks(source.Text("INFO", "replication"), "state=online") })
+			promote(source, c)
+			for run := range 2 {
+				c.Must(strconv.Itoa(2+run), "INCR", "n")
+				s.Kill()
+				s, c = start("master")
+			}
+			c.Must("3", "GET", "n")
+
+			t.Log("REPLICAOF gives the writes up for good")
+			c.Must("OK", "REPLICAOF", host, port)
+			c.AwaitInfo("replication", "master_link_status", "up")
+			s.Stop(t)
+			s, c = start("slave")
+			c.Must("1", "GET", "n")
+
+			t.Log("a server whose data was deleted has no writes to keep")
+			c.Must("OK", "REPLICAOF", "NO", "ONE")
+			c.Must("2", "INCR", "n")
+			s.Kill()
+			for _, name := range []string{"appendonlydir", "dump.rdb"} {
+				if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			_, c = start("slave")
+			c.Must("1", "GET", "n")
+		})
+	}
+}
+
+func lacks(text, part string) error {
+	if strings.Contains(text, part) {
+		return nil
+	}
+	return errors.New(text)
+}
+
 func TestTheOnlyCopyIsInTheFileBeforeTheReplyHoweverSlowTheDiskIs(t *testing.T) {
 	t.Parallel()
 	disk := &servertest.Disk{}

@@ -18,7 +18,7 @@ func TestASnapshotThatCannotBeLoadedLeavesTheOldData(t *testing.T) {
 		mine, message string
 	}{
 		{"the check finds the fault", rig.SnapshotWith("a=1", "a=2"), "1", "the old data set is kept"},
-		{"only the load finds it", rig.SnapshotThatFailsToLoad(), "<nil>", "without data in memory"},
+		{"only the load finds it", rig.SnapshotThatFailsToLoad(), "MASTERDOWN", "without data in memory"},
 	} {
 		for _, appendOnly := range []string{"no", "yes"} {
 			t.Run(c.name+", appendonly "+appendOnly, func(t *testing.T) {
@@ -28,6 +28,9 @@ func TestASnapshotThatCannotBeLoadedLeavesTheOldData(t *testing.T) {
 				client := server.Client(t)
 				client.Must("OK", "SET", "mine", "1")
 				client.Must("OK", "SAVE")
+				if c.mine == "1" { // however long the attempts take
+					client.Must("OK", "CONFIG", "SET", "replica-serve-stale-data", "yes")
+				}
 				client.Must("OK", append([]string{"REPLICAOF"}, strings.Fields(p.Directive())...)...)
 				link, _ := p.Accept()
 				for range 2 { // the second attempt may meet a server without data
@@ -37,7 +40,7 @@ func TestASnapshotThatCannotBeLoadedLeavesTheOldData(t *testing.T) {
 					if !strings.Contains(reason, c.message) || !strings.Contains(reason, "key occurs twice") {
 						t.Fatalf("lockstep_link_error is %q, want %q and the fault", reason, c.message)
 					}
-					if got := fmt.Sprint(client.Do("GET", "mine")); got != c.mine {
+					if got := fmt.Sprint(client.Do("GET", "mine")); !strings.HasPrefix(got, c.mine) {
 						t.Fatalf("GET mine answers %s, want %s", got, c.mine)
 					}
 				}

@@ -44,8 +44,20 @@ type WireLink struct {
 	*WireReplica // its methods read lines and commands
 }
 
-// Accept takes the next connection up to its PSYNC, which it returns.
+// Accept takes the next connection up to its PSYNC, which it returns. It passes over those that only ask for the offset.
 func (p *WirePrimary) Accept() (*WireLink, string) {
+	p.t.Helper()
+	for deadline := time.Now().Add(servertest.Deadline); time.Now().Before(deadline); {
+		if l, request := p.greet(); l != nil {
+			return l, request
+		}
+	}
+	p.t.Fatal("the replica asks for no stream")
+	return nil, ""
+}
+
+// greet returns nil if the next connection ends before its PSYNC.
+func (p *WirePrimary) greet() (*WireLink, string) {
 	p.t.Helper()
 	if err := p.L.(*net.TCPListener).SetDeadline(time.Now().Add(servertest.Deadline)); err != nil {
 		p.t.Fatal(err)
@@ -60,14 +72,19 @@ func (p *WirePrimary) Accept() (*WireLink, string) {
 	}
 	l := &WireLink{WireReplica: newWire(p.t, c)}
 	for {
+		if _, err := l.R.Peek(1); err != nil {
+			return nil, ""
+		}
+		reply := "+OK\r\n"
 		switch cmd := l.Command(); {
 		case cmd == "PING":
-			l.Send("+PONG\r\n")
-		case strings.HasPrefix(cmd, "AUTH"), strings.HasPrefix(cmd, "REPLCONF"):
-			l.Send("+OK\r\n")
-		default:
+			reply = "+PONG\r\n"
+		case strings.HasPrefix(cmd, "INFO"):
+			reply = "-NOPERM\r\n"
+		case !strings.HasPrefix(cmd, "AUTH") && !strings.HasPrefix(cmd, "REPLCONF"):
 			return l, cmd
 		}
+		_, _ = c.Write([]byte(reply)) // the next read notices an end
 	}
 }
 
@@ -161,9 +178,10 @@ func (l *WireLink) Feed(id string, offset int64, snapshot []byte) {
 	l.Send(fmt.Sprintf("\n\n+FULLRESYNC %s %d\r\n\n$%d\r\n%s", id, offset, len(snapshot), snapshot))
 }
 
+// StartReplica starts one that answers reads of any age, because a WirePrimary does not say how far its stream is.
 func StartReplica(t *testing.T, p *WirePrimary, directives ...string) *servertest.Instance {
 	t.Helper()
-	return servertest.Start(t, append([]string{"--replicaof", p.Directive()}, directives...)...)
+	return servertest.Start(t, append([]string{"--replicaof", p.Directive(), "--replica-serve-stale-data", "yes"}, directives...)...)
 }
 
 func CountFiles(dir, pattern string, want int) error {
