@@ -18,8 +18,8 @@ type gatherer interface {
 	WriteParts(parts [][]byte) (int, syscall.Errno)
 }
 
-// bulk sends much content that is not compressed as stored frames, straight from where it is. So a link that has no time
-// for compression costs little more than a plain one.
+// bulk sends much content that is not compressed as stored frames, straight from where it is. So a link whose data does
+// not shrink costs little more than a plain one.
 type bulk struct {
 	pieces   [][]byte // of all frames
 	frames   []bulkFrame
@@ -34,7 +34,7 @@ type bulkFrame struct {
 // suitsBulk returns the socket if the content at an offset is to be sent as bulk.
 func (w *Writer) suitsBulk(at int64, content [][]byte) (_ gatherer, suits bool) {
 	socket, ok := w.to.(gatherer)
-	if !ok || w.allowedEffort() != Off {
+	if !ok || !w.Stores() {
 		return nil, false
 	}
 	if shared := w.stream.decodable(w, at); shared != nil && shared.compressed { // another link has paid for it
@@ -66,6 +66,7 @@ func (w *Writer) writeBulk(socket gatherer, at int64, content [][]byte) (taken i
 		if sent < f.size {
 			w.out = appendFrom(w.out, f.pieces, sent)
 		}
+		w.yield.note(f.content, f.size, false)
 		taken, sent = taken+f.content, sent-f.size
 	}
 	if errno := w.flush(); errno != syscall.EAGAIN {

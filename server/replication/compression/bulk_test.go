@@ -6,7 +6,6 @@ import (
 	"slices"
 	"syscall"
 	"testing"
-	"time"
 )
 
 // fickleSocket takes a random part of each write.
@@ -40,14 +39,13 @@ func TestBulkBetweenOtherFramesArrivesWhole(t *testing.T) {
 		for len(content) < 1<<20 {
 			content = append(content, bytes.Repeat([]byte{byte(random.Uint32()), 'a', byte(random.IntN(4))}, 1+random.IntN(20))...)
 		}
-		never := func() time.Duration { return 0 }
-		stream := &Stream{Budget: &Budget{Elapsed: never, Idle: never}}
+		stream := &Stream{}
 		sockets, at := []*fickleSocket{{random: random}, {random: random}}, make([]int, 2)
 		writers := []*Writer{NewWriter(sockets[0], stream), NewWriter(sockets[1], stream)}
 		for end := 0; slices.Min(at) < len(content) || writers[0].Pending()+writers[1].Pending() > 0; {
 			end = min(len(content), end+1+random.IntN([]int{500, 500, 500, 100_000}[random.IntN(4)]))
 			for i, w := range writers {
-				w.Effort, w.Allowance = Effort(random.IntN(3)), 1
+				w.Effort = Effort(random.IntN(3))
 				n, _ := w.WriteStream(int64(at[i]), slices.Collect(slices.Chunk(content[at[i]:end], 1+random.IntN(90_000))))
 				at[i] += n
 			}
@@ -77,7 +75,7 @@ func sendOverNewLink(t *testing.T, stream *Stream, effort Effort, content []byte
 	t.Helper()
 	link := &gatheringPipe{}
 	w := NewWriter(link, stream)
-	w.Effort, w.Allowance = effort, len(content)
+	w.Effort = effort
 	for sent := 0; sent < len(content); {
 		n, _ := w.WriteStream(int64(1+sent), [][]byte{content[sent:]})
 		sent += n
@@ -91,18 +89,18 @@ func sendOverNewLink(t *testing.T, stream *Stream, effort Effort, content []byte
 }
 
 func TestAnotherHistoryGetsNoChecksumsOfTheLast(t *testing.T) {
-	random, stream := rand.New(rand.NewPCG(1, 0)), newStream()
+	random, stream := rand.New(rand.NewPCG(1, 0)), &Stream{}
 	for range 2 {
 		sendOverNewLink(t, stream, Off, noise(random, 3*MaxContent)).Close()
 	}
 }
 
 func TestBulkThatOutgrowsTheRememberedChecksumsArrivesWhole(t *testing.T) {
-	sendOverNewLink(t, newStream(), Off, noise(rand.New(rand.NewPCG(1, 0)), (len(checksums{})+3)*MaxContent))
+	sendOverNewLink(t, &Stream{}, Off, noise(rand.New(rand.NewPCG(1, 0)), (len(checksums{})+3)*MaxContent))
 }
 
-func TestALinkWithoutTimeTakesTheFrameThatAnotherHasCompressed(t *testing.T) {
-	content, stream := text(rand.New(rand.NewPCG(1, 0)), MaxContent), newStream()
+func TestALinkThatStoresTakesTheFrameThatAnotherHasCompressed(t *testing.T) {
+	content, stream := text(rand.New(rand.NewPCG(1, 0)), MaxContent), &Stream{}
 	first := sendOverNewLink(t, stream, Fast, content)
 	if second := sendOverNewLink(t, stream, Off, content); second.Written != first.Written {
 		t.Errorf("the second link has sent %d bytes, and the first %d", second.Written, first.Written)

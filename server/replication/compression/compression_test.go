@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"syscall"
@@ -41,14 +40,9 @@ func (p *pipe) Write(b []byte) (int, syscall.Errno) {
 func (p *pipe) Read(b []byte) (int, syscall.Errno) { return result(p.Buffer.Read(b[:p.some(len(b))])) }
 func (*pipe) Pending() int                         { return 0 }
 
-func newStream() *Stream {
-	still := func() time.Duration { return 0 }
-	return &Stream{Budget: &Budget{Elapsed: still, Idle: still}}
-}
-
 func newWriter(to *pipe, effort Effort) *Writer {
-	w := NewWriter(to, newStream())
-	w.Effort, w.Allowance = effort, math.MaxInt
+	w := NewWriter(to, &Stream{})
+	w.Effort = effort
 	return w
 }
 
@@ -94,7 +88,7 @@ func TestEachWriteArrivesWholeWithoutALaterOne(t *testing.T) {
 		for i := range 200 {
 			kinds := []func(*rand.Rand, int) []byte{text, text, text, noise}
 			want := kinds[random.IntN(len(kinds))](random, random.IntN(1<<random.IntN(19)))
-			w.Effort, w.Allowance = Effort(random.IntN(3)), random.IntN(4)*MaxContent
+			w.Effort = Effort(random.IntN(3))
 			if send(w, want); !bytes.Equal(receive(r, link), want) {
 				t.Fatalf("seed %d: write %d of %d bytes differs: %v", seed, i, len(want), r.Err())
 			}
@@ -105,53 +99,20 @@ func TestEachWriteArrivesWholeWithoutALaterOne(t *testing.T) {
 func TestDataThatDoesNotShrinkIsOnlySampled(t *testing.T) {
 	const size = 4 << 20
 	random, w := rand.New(rand.NewPCG(1, 0)), newWriter(&pipe{}, Best)
-	if send(w, noise(random, size)); math.MaxInt-w.Allowance > size/10 || w.Written > size+size/1000 {
-		t.Errorf("%d bytes of noise were compressed, and %d sent", math.MaxInt-w.Allowance, w.Written)
+	tried := 0
+	for frame := range slices.Chunk(noise(random, size), MaxContent) {
+		if !w.Stores() {
+			tried += len(frame)
+		}
+		send(w, frame)
+	}
+	if tried > size/10 || w.Written > size+size/1000 {
+		t.Errorf("%d bytes of noise were compressed, and %d sent", tried, w.Written)
 	}
 	send(w, text(random, size))
 	w.Written = 0
 	if send(w, text(random, size)); w.Written > size/4 {
 		t.Errorf("text after it takes %d bytes", w.Written)
-	}
-}
-
-func TestCompressionGetsOnlyTheTimeThatTheThreadCanSpare(t *testing.T) {
-	// Each write takes 1 ms, and as long again if it is compressed. The thread waits for the rest of its period.
-	for period, want := range map[time.Duration]float64{time.Millisecond: 0, 1500 * time.Microsecond: 0.33, 4 * time.Millisecond: 1} {
-		var now, idle time.Duration
-		b := Budget{Elapsed: func() time.Duration { return now }, Idle: func() time.Duration { return idle }}
-		const writes = 10_000
-		compressed := 0
-		for range writes {
-			began := now
-			now += time.Millisecond
-			if !b.Spent() {
-				now += time.Millisecond
-				b.charge(now - time.Millisecond)
-				compressed++
-			}
-			waits := max(0, period-(now-began))
-			now, idle = now+waits, idle+waits
-		}
-		if got := float64(compressed) / writes; math.Abs(got-want) > 0.01 {
-			t.Errorf("with a write every %v, %.2f of them are compressed; want %.2f", period, got, want)
-		}
-	}
-}
-
-func TestABurstAfterARestWaitsForLessThanAMillisecondOfCompression(t *testing.T) {
-	const look, compression = 3 * time.Microsecond, 30 * time.Microsecond // of one iteration
-	now, idle := time.Hour, time.Hour
-	b := Budget{Elapsed: func() time.Duration { return now }, Idle: func() time.Duration { return idle }}
-	for range 10_000 {
-		idle += look
-		if !b.Spent() {
-			now += compression
-			b.charge(now - compression)
-		}
-	}
-	if took := now - time.Hour; took == 0 || took >= time.Millisecond {
-		t.Errorf("compression has taken %v", took)
 	}
 }
 
@@ -171,14 +132,12 @@ func TestHowHardALinkIsCompressed(t *testing.T) {
 		demands Demands
 		want    Effort
 	}{
-		"cheaply by default":                          {want: Fast},
-		"not while the thread is the limit":           {demands: Demands{Busy: true}, want: Off},
-		"unless it was asked for":                     {demands: Demands{Busy: true, Always: true}, want: Best},
-		"never so that the replica is dropped":        {demands: Demands{Always: true, NearLimit: true}, want: Off},
-		"a full socket is worth a busy thread's time": {link: takes(100 << 20), demands: Demands{Busy: true}, want: Fast},
-		"a narrow link gets the best":                 {link: takes(10 << 20), demands: Demands{Busy: true, NearLimit: true}, want: Best},
-		"but not if one large write has filled it":    {link: afterBurst, demands: Demands{Busy: true}, want: Off},
-		"bursts do not make a link narrow":            {link: afterBurst, want: Fast},
+		"cheaply by default":                   {want: Fast},
+		"hard if it was asked for":             {demands: Demands{Always: true}, want: Best},
+		"never so that the replica is dropped": {demands: Demands{Always: true, NearLimit: true}, want: Off},
+		"unless the link is the reason":        {link: takes(100 << 20), demands: Demands{NearLimit: true}, want: Fast},
+		"a narrow link gets the best":          {link: takes(10 << 20), demands: Demands{NearLimit: true}, want: Best},
+		"bursts do not make a link narrow":     {link: afterBurst, want: Fast},
 	} {
 		if got := c.link.Effort(now, c.demands); got != c.want {
 			t.Errorf("%s: got effort %d, want %d", name, got, c.want)

@@ -14,11 +14,12 @@ import (
 // than half the time of package lz.
 const selfSufficient = 8 << 10
 
+// leastContent is below a write of any substance, and above a heartbeat.
+const leastContent = 96
+
 // encoder makes the frames that one decoder reads in their order.
 type encoder struct {
-	budget   *Budget
 	restarts bool // with the next frame
-	yield    yield
 
 	lz      lz.Encoder
 	zstd    *zstd.Encoder // nil until it is needed
@@ -39,12 +40,11 @@ func (e *encoder) restart() {
 // appendFrame adds the frame for content, which has n bytes, and says whether it is compressed.
 func (e *encoder) appendFrame(dst []byte, content [][]byte, n int, effort Effort) (_ []byte, compressed bool, err error) {
 	var packed []byte
-	used := e.choose(n, effort)
+	used := choose(n, effort)
 	if used != stored {
 		if packed, err = e.pack(used, content); err != nil {
 			return dst, false, err
 		}
-		e.yield.learn(n, len(packed))
 	}
 	second := uint64(len(packed))<<flagBits | uint64(used)
 	if e.restarts {
@@ -58,9 +58,9 @@ func (e *encoder) appendFrame(dst []byte, content [][]byte, n int, effort Effort
 	return binary.LittleEndian.AppendUint32(dst, checksum(content)), used != stored, nil
 }
 
-func (e *encoder) choose(n int, effort Effort) codec {
+func choose(n int, effort Effort) codec {
 	switch {
-	case effort == Off || !e.yield.tries(n):
+	case effort == Off || n < leastContent:
 		return stored
 	case effort == Best:
 		return codecZstd
@@ -72,7 +72,6 @@ func (e *encoder) choose(n int, effort Effort) codec {
 
 // pack returns bytes that are valid until the next call.
 func (e *encoder) pack(with codec, content [][]byte) ([]byte, error) {
-	defer e.budget.charge(e.budget.Elapsed())
 	switch with {
 	case codecLZ:
 		e.packed = e.lz.Append(e.packed[:0], content)

@@ -11,11 +11,7 @@ const mostBehind = 2 << 20
 // Stream makes the frames of the replication stream once for all links. The link that first reaches an
 // offset has its frame made, and the others take that. A link that finds no frame that suits it uses an encoder of its
 // own, so none waits for another. When it has caught up, the next shared frame restarts the codecs, and it takes part again.
-//
-// Set Budget before the first use.
 type Stream struct {
-	Budget *Budget
-
 	sums    *checksums    // of bulk, whose links are no members
 	encoder *encoder      // nil while there are no members
 	members []*Writer     // that take, or wait for, the frame at their next offset
@@ -81,13 +77,13 @@ func (s *Stream) leave(w *Writer) {
 	w.inStep = false
 	s.members = slices.DeleteFunc(s.members, func(member *Writer) bool { return member == w })
 	if len(s.members) == 0 {
-		*s = Stream{Budget: s.Budget, sums: s.sums}
+		*s = Stream{sums: s.sums}
 	}
 }
 
 func (s *Stream) add(at int64, content [][]byte, n int, effort Effort) (err error) {
 	if s.encoder == nil {
-		s.encoder = &encoder{budget: s.Budget}
+		s.encoder = &encoder{}
 	}
 	s.trim(at)
 	f := sharedFrame{at: at, content: n, start: len(s.buf), effort: effort}

@@ -5,7 +5,6 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
-	"time"
 )
 
 // follower is one link of a stream, with its replica.
@@ -19,7 +18,7 @@ type follower struct {
 func follow(s *Stream, from int, random *rand.Rand) *follower {
 	f := &follower{pipe: &pipe{random: random}, sent: from, got: from}
 	f.Writer, f.reader = NewWriter(f.pipe, s), NewReader(nil, f.pipe.Read)
-	f.Effort, f.Allowance = Fast, math.MaxInt
+	f.Effort = Fast
 	send(f.Writer, nil)
 	f.pipe.Next(1)
 	return f
@@ -40,16 +39,9 @@ func (f *follower) feed(t *testing.T, log []byte, writes int) {
 	f.got += len(got)
 }
 
-// counting returns a stream, and how many frames have been compressed for it.
-func counting() (*Stream, func() int) {
-	s, readings := newStream(), 0
-	s.Budget.Elapsed = func() time.Duration { readings++; return 0 }
-	return s, func() int { return readings / 2 } // before and after each
-}
-
 func TestLinksThatComeLagAndGoAllGetTheStream(t *testing.T) {
 	for seed := range uint64(6) {
-		random, s := rand.New(rand.NewPCG(seed, 1)), newStream()
+		random, s := rand.New(rand.NewPCG(seed, 1)), &Stream{}
 		var log []byte
 		links := []*follower{follow(s, 0, nil), follow(s, 0, nil), follow(s, 0, random)}
 		for range 400 {
@@ -82,7 +74,7 @@ func TestLinksThatComeLagAndGoAllGetTheStream(t *testing.T) {
 func TestTheStreamIsCompressedOnceHoweverManyFollow(t *testing.T) {
 	for _, effort := range []Effort{Fast, Best} {
 		random := rand.New(rand.NewPCG(1, 0))
-		s, frames := counting()
+		s := &Stream{}
 		var log []byte
 		var links []*follower
 		const writes, replicas = 200, 4
@@ -93,18 +85,40 @@ func TestTheStreamIsCompressedOnceHoweverManyFollow(t *testing.T) {
 			}
 			log = append(log, text(random, 500)...)
 			for _, f := range links {
+				// A replica that comes late catches up by one frame of its own.
+				isLate := f.sent < len(log)-500
+				if f.feed(t, log, math.MaxInt); !f.inStep && !isLate {
+					t.Fatalf("effort %d: a link has made a frame of its own for write %d", effort, i)
+				}
+			}
+		}
+		if links[0].Written > int64(len(log))/3 {
+			t.Errorf("effort %d: a link took %d of %d bytes", effort, links[0].Written, len(log))
+		}
+	}
+}
+
+func TestLinksShareFramesAgainAfterDataThatDidNotShrink(t *testing.T) {
+	random, s := rand.New(rand.NewPCG(1, 0)), &Stream{}
+	var log []byte
+	links := []*follower{follow(s, 0, nil), follow(s, 0, nil)}
+	for _, kind := range []func(*rand.Rand, int) []byte{noise, text, text} {
+		for range 100 {
+			log = append(log, kind(random, random.IntN(10_000))...)
+			for _, f := range links {
 				f.feed(t, log, math.MaxInt)
 			}
 		}
-		// Each replica that comes late catches up by one frame of its own.
-		if got := frames(); got > writes+replicas || links[0].Written > int64(len(log))/3 {
-			t.Errorf("effort %d: %d frames were made for %d writes, and a link took %d of %d bytes", effort, got, writes, links[0].Written, len(log))
+	}
+	for i, f := range links {
+		if !f.inStep || f.Stores() {
+			t.Errorf("link %d: shares frames: %v; stores them: %v", i, f.inStep, f.Stores())
 		}
 	}
 }
 
 func TestAStuckLinkHoldsNeitherOthersNorMemory(t *testing.T) {
-	random, s := rand.New(rand.NewPCG(1, 0)), newStream()
+	random, s := rand.New(rand.NewPCG(1, 0)), &Stream{}
 	log := text(random, 1000)
 	quick, stuck := follow(s, 0, nil), follow(s, 0, nil)
 	quick.Effort = Off
@@ -120,7 +134,7 @@ func TestAStuckLinkHoldsNeitherOthersNorMemory(t *testing.T) {
 }
 
 func TestFramesOfAnEarlierHistoryAreNotSent(t *testing.T) {
-	s := newStream()
+	s := &Stream{}
 	for seed := range uint64(2) {
 		f := follow(s, 0, nil)
 		f.feed(t, text(rand.New(rand.NewPCG(seed, 0)), 1000), math.MaxInt)

@@ -11,9 +11,8 @@ type Socket interface {
 // Writer is a Socket that makes frames. It keeps nothing back: what it takes is in the socket when it
 // returns, unless that is full.
 type Writer struct {
-	// Effort is how hard it compresses, and Allowance how many more bytes. It stores the rest.
-	Effort    Effort
-	Allowance int
+	// Effort is how hard it compresses data that shrinks.
+	Effort Effort
 	// Written counts the bytes that the socket has taken.
 	Written int64
 
@@ -23,6 +22,7 @@ type Writer struct {
 	out     []byte   // out[sent:] waits for room
 	sent    int
 	bulk    bulk
+	yield   yield
 
 	stream *Stream
 	next   int64 // the offset that it needs next, while it is a member of stream
@@ -32,7 +32,7 @@ type Writer struct {
 // NewWriter returns a writer whose output begins with the format. Close it when the link has ended.
 func NewWriter(to Socket, stream *Stream) *Writer {
 	stream.sums = &checksums{} // the same offsets may come again in another history, but only on a new link
-	return &Writer{to: to, own: encoder{budget: stream.Budget}, stream: stream, out: []byte{Format}}
+	return &Writer{to: to, stream: stream, out: []byte{Format}}
 }
 
 // Close lets the shared frames go that only this link needed.
@@ -94,8 +94,11 @@ func (w *Writer) write(parts [][]byte, frame func(n int, effort Effort) (taken i
 	return n, 0
 }
 
+// Stores reports whether the next content leaves as it is, which takes little time.
+func (w *Writer) Stores() bool { return w.Effort == Off || w.yield.skip > 0 }
+
 func (w *Writer) allowedEffort() Effort {
-	if w.Allowance <= 0 {
+	if w.Stores() {
 		return Off
 	}
 	return w.Effort
@@ -103,20 +106,16 @@ func (w *Writer) allowedEffort() Effort {
 
 func (w *Writer) ownFrame(n int, effort Effort) error {
 	out, compressed, err := w.own.appendFrame(w.out, w.content, n, effort)
+	w.yield.note(n, len(out)-len(w.out), compressed)
 	w.out = out
-	if compressed {
-		w.Allowance -= n
-	}
 	return err
 }
 
 func (w *Writer) takeShared(f *sharedFrame) {
 	w.out = append(w.out, w.stream.buf[f.start:f.end]...)
-	if f.compressed {
-		w.Allowance -= f.content
-	}
+	w.yield.note(f.content, f.end-f.start, f.compressed)
 	if !w.own.restarts { // the replica no longer has what this encoder refers to, and its megabytes can go
-		w.own = encoder{budget: w.own.budget, restarts: true}
+		w.own = encoder{restarts: true}
 	}
 }
 

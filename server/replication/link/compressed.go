@@ -15,8 +15,8 @@ var errCompressionChanged = errors.New("lockstep-repl-compression or availabilit
 const (
 	// compressedBudget replaces budget on a compressed link: it takes about as long.
 	compressedBudget = 2 * compression.MaxContent
-	// compressAtOnce bounds how long replies and heartbeats wait for the compressor, to about 10 ms. The
-	// rest of a larger write is stored.
+	// compressAtOnce bounds how long replies and heartbeats wait for the compressor, to about 2 ms, or 10 with zstd. The
+	// rest of a larger write follows in the next iterations, in which the links take turns, and so keep sharing their frames.
 	compressAtOnce = 1 << 20
 	// readsAtOnce is how many frames a replica applies before it turns to its clients.
 	readsAtOnce = 16
@@ -43,22 +43,12 @@ func (f *Feed) negotiate() {
 	if !f.wantsCompression() {
 		return
 	}
-	n := f.node
-	if n.compressing.Budget == nil {
-		n.compressing.Budget = &compression.Budget{Elapsed: n.Clock.Now, Idle: n.idle}
-		if exact, ok := n.Clock.(loopClock); ok {
-			n.compressing.Budget.Elapsed = exact.Elapsed
-		}
-	}
-	f.frames = compression.NewWriter(f.conn, &n.compressing)
+	f.frames = compression.NewWriter(f.conn, &f.node.compressing)
 	f.out = f.frames
 }
 
 // loopClock is the Clock of a real server, which also knows how long its event loop has waited for work.
-type loopClock interface {
-	Elapsed() time.Duration
-	Idle() time.Duration
-}
+type loopClock interface{ Idle() time.Duration }
 
 // idle is how long the event loop has waited for work.
 func (n *Node) idle() time.Duration {
@@ -68,29 +58,25 @@ func (n *Node) idle() time.Duration {
 	return n.Clock.Now()
 }
 
-// effort is how hard one Send compresses. Even a busy server compresses a snapshot, whose values have been left as they are for
-// that, and what a replica has missed, for which no client waits.
+// effort is how hard one Send compresses.
 func (f *Feed) effort() compression.Effort {
 	n := f.node
-	isCurrent := f.Online() && f.sentOffset() >= f.missedThrough
-	bulk := isCurrent && f.inBulk()
 	return f.congestion.Effort(n.Clock.Now(), compression.Demands{
 		Always:    f.offer.Setting == compression.Yes || n.Host.Config().ReplCompression == compression.Yes,
 		NearLimit: f.cursor != nil && n.nearLimit(f.cursor.Pending()),
-		Busy:      isCurrent && (n.compressing.Budget.Spent() || bulk),
 	})
 }
 
-// inBulk reports whether the link is sending more than compressAtOnce bytes that have waited together. Only a part of
-// them would be compressed, which saves little and keeps their writer waiting.
-func (f *Feed) inBulk() bool {
-	if f.cursor == nil {
-		return false
+// allowance is how many bytes one Send passes on. New writes do not count against the budget, or the replica would fall
+// behind a busy primary.
+func (f *Feed) allowance() int {
+	owed := f.fresh + f.postponed
+	f.fresh, f.postponed = 0, 0
+	if !f.Compressed() || f.frames.Stores() {
+		return budget + int(owed)
 	}
-	if waiting := f.cursor.Pending(); waiting > compressAtOnce {
-		f.bulkEnd = f.cursor.Next() + waiting
-	}
-	return f.cursor.Next() < f.bulkEnd
+	f.postponed = max(0, owed-compressAtOnce)
+	return compressedBudget + int(owed-f.postponed)
 }
 
 // writeStream sends the beginning of parts, which are at the cursor.

@@ -50,12 +50,19 @@ func TestAllThatOneReadBringsIsApplied(t *testing.T) {
 	}
 }
 
-func TestAHugeWriteLeavesAtOnceAndIsMostlyStored(t *testing.T) {
+func TestAHugeWriteIsCompressedWholeOverSeveralIterations(t *testing.T) {
 	leader, follower, feed, uplink := streamingPair(t)
 	leader.write(slices.Repeat([]string{halfAMegabyte}, 10)...)
+	iterations := 1
+	for ; feed.waits; iterations++ {
+		feed.feed.Send()
+	}
 	sent := feed.got()
-	if uplink.sends(sent); follower.Offset() != leader.Offset() || len(sent) < 3_500_000 {
+	if uplink.sends(sent); follower.Offset() != leader.Offset() || len(sent) > 50_000 {
 		t.Errorf("%d bytes have brought the replica to %d of %d", len(sent), follower.Offset(), leader.Offset())
+	}
+	if iterations != 5 {
+		t.Errorf("5 MB have taken %d iterations, and should take one for each MiB", iterations)
 	}
 }
 

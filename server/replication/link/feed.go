@@ -95,7 +95,7 @@ type Feed struct {
 	catchUp *catchUp // nil: it has what it had missed, or is to fetch that at any speed
 
 	congestion compression.Congestion
-	bulkEnd    int64 // an offset: see inBulk
+	postponed  int64 // bytes that were fresh, and too many to be compressed at once
 	// missedThrough is the stream's end when a partial resync began.
 	missedThrough int64
 	// yielded says that the last Send has ended on its budget, and idleThen is how long the event loop had been idle by then.
@@ -228,11 +228,11 @@ func (f *Feed) Send() {
 		return
 	}
 	f.noteWaitForRoom()
-	left := budget + int(f.fresh)
 	if f.Compressed() {
-		left, f.frames.Effort, f.frames.Allowance = compressedBudget+int(f.fresh), f.effort(), compressAtOnce
+		f.frames.Effort = f.effort()
 	}
-	f.blocked, f.fresh = false, 0
+	left := f.allowance()
+	f.blocked = false
 	if f.past != nil {
 		f.past.earn(f.node.Clock.Now(), f.node.Offset())
 		left = f.past.budget()
