@@ -1,6 +1,7 @@
 package server
 
 import (
+	"github.com/lockstep-db/lockstep/server/data/command"
 	"github.com/lockstep-db/lockstep/server/net/resp"
 	"github.com/lockstep-db/lockstep/server/net/wire"
 )
@@ -25,7 +26,7 @@ func (s *Server) newStreamClient(peer, local string, db int) streamClient {
 // it; nil: none. It discards the replies, because nobody expects one.
 func (t *streamClient) execute(args [][]byte, size int) *failedCommand {
 	t.dirtyBefore = t.s.env.Stats.Dirty
-	t.s.request(t.c, args, size)
+	t.s.request(t.c, command.Untolerated(args), size)
 	t.c.out.Buf = t.c.out.Buf[:0]
 	if cap(t.c.out.Buf) > wire.KeepOut {
 		t.c.out.Buf = nil // the cron does not visit this connection

@@ -47,6 +47,17 @@ func Tolerated(effect [][]byte) iter.Seq[[][]byte] {
 	}
 }
 
+// Untolerated undoes Tolerated for the TTLs of fields, which spares a replica a script for each such write. It reorders the
+// arguments of such a call, and returns any other command as it is.
+func Untolerated(args [][]byte) [][]byte {
+	isCall := len(args) > 5 && string(args[0]) == "EVAL" && string(args[1]) == tolerant && string(args[2]) == "1"
+	if !isCall || string(args[4]) != string(hpexpireatCommand) {
+		return args
+	}
+	args[3], args[4] = args[4], args[3]
+	return args[3:]
+}
+
 // perScript is how many fields or IDs are safe to hand to a command from a script: Lua has room
 // for some 8000 arguments.
 const perScript = 1000

@@ -36,11 +36,16 @@ type claimed struct {
 	time, count int64
 }
 
-// alsoClaim adds the effect of a delivered entry, and of the group's new last ID.
-func (c *Call) alsoClaim(key, name []byte, g *store.StreamGroup, id []byte, d claimed) {
-	c.Also(xclaimCommand, key, name, d.consumer, zeroArg, id, timeOption, c.spell(d.time),
-		retryCountOption, c.spell(d.count), forceOption, justIDOption, lastIDOption, c.spellID(g.LastID))
+// alsoClaim adds the effect of entries that were delivered alike, and of the group's new last ID.
+func (c *Call) alsoClaim(key, name []byte, g *store.StreamGroup, d claimed, ids ...[]byte) {
+	var room [claimsTogether + 13][]byte
+	effect := append(append(room[:0], xclaimCommand, key, name, d.consumer, zeroArg), ids...)
+	c.Also(append(effect, timeOption, c.spell(d.time), retryCountOption, c.spell(d.count),
+		forceOption, justIDOption, lastIDOption, c.spellID(g.LastID))...)
 }
+
+// claimsTogether is how many entries share an effect at most. The effect's other 13 arguments then count for little.
+const claimsTogether = 32
 
 // claimOptions are the options of XCLAIM.
 type claimOptions struct {
@@ -212,7 +217,7 @@ func (cl *claim) drop(id store.StreamID, text []byte, d *store.StreamDelivery) {
 		cl.c.Also(xackCommand, cl.key, cl.name, text)
 	} else {
 		owner := []byte(cl.g.Owner(d).Name())
-		cl.c.alsoClaim(cl.key, cl.name, cl.g, text, claimed{owner, d.Time, d.Count})
+		cl.c.alsoClaim(cl.key, cl.name, cl.g, claimed{owner, d.Time, d.Count}, text)
 		cl.told = true
 	}
 	cl.c.Changed(1)
@@ -228,7 +233,7 @@ func (cl *claim) take(id store.StreamID, text []byte, time, count int64) {
 		cl.c.replyEntry(&cl.entry)
 	}
 	cl.to.Active = cl.c.Now
-	cl.c.alsoClaim(cl.key, cl.name, cl.g, text, claimed{cl.c.Args[3], time, count})
+	cl.c.alsoClaim(cl.key, cl.name, cl.g, claimed{cl.c.Args[3], time, count}, text)
 	cl.c.Changed(1)
 	cl.told, cl.created = true, false
 }

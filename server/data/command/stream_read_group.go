@@ -54,7 +54,7 @@ func (o *readOptions) readGrouped(c *Call, key []byte, after store.StreamID) boo
 // delivered, this time included.
 func (r *groupReader) hand(id store.StreamID, count int64) {
 	r.g.Deliver(id, r.to, r.c.Now, count)
-	r.c.alsoClaim(r.key, r.group, r.g, r.c.spellID(id), claimed{r.consumer, r.c.Now, count})
+	r.c.alsoClaim(r.key, r.group, r.g, claimed{r.consumer, r.c.Now, count}, r.c.spellID(id))
 }
 
 // deliver replies with overdue entries and with new ones, and makes them pending at the
@@ -96,11 +96,19 @@ func (r *groupReader) deliver(overdue []store.OverdueEntry) {
 func (r *groupReader) redeliver(from store.StreamID) {
 	c, entry := r.c, r.s.Finder()
 	mark, n := c.Out.Mark(), int64(0)
+	var room [claimsTogether][]byte
+	ids, alike := room[:0], claimed{consumer: r.consumer, time: c.Now}
 	for id, ok := r.to.NextPending(from); ok && r.hasRoom(c, n); n++ {
 		r.entries++
 		if entry.Seek(id) {
 			c.replyEntry(&entry)
-			r.hand(id, deliveredAgain(r.g.Delivery(id).Count))
+			count := deliveredAgain(r.g.Delivery(id).Count)
+			r.g.Deliver(id, r.to, c.Now, count)
+			if len(ids) == claimsTogether || (len(ids) > 0 && count != alike.count) {
+				c.alsoClaim(r.key, r.group, r.g, alike, ids...)
+				ids = ids[:0]
+			}
+			ids, alike.count = append(ids, c.spellID(id)), count
 		} else {
 			c.Out.Array(2)
 			c.replyID(id)
@@ -109,6 +117,9 @@ func (r *groupReader) redeliver(from store.StreamID) {
 		if from, ok = id.Next(); ok {
 			id, ok = r.to.NextPending(from)
 		}
+	}
+	if len(ids) > 0 {
+		c.alsoClaim(r.key, r.group, r.g, alike, ids...)
 	}
 	c.Out.InsertArray(mark, int(n))
 }
