@@ -310,8 +310,8 @@ bench: build ## Side by side with the fastest other servers: CPU per command, me
 		page commands 'every command' -only=commands; \
 		page server "one server's CPU" -only=cpu; \
 		page memory "one server's memory" -only=peak,memory; \
-		page default 'the default cluster: every command, and a delay between zones' -only=sweep,zones; \
-		page latency 'latency, eviction and recovery' -except=commands,cpu,peak,memory,sweep,zones; \
+		page default 'every command in the default cluster' -only=sweep,shard-sweep,shared-sweep; \
+		page latency 'latency, eviction and recovery' -except=commands,cpu,peak,memory,sweep,shard-sweep,shared-sweep; \
 		exit $${missed:-0}
 
 ##@ Generators and tools

@@ -20,14 +20,23 @@ type item struct {
 	commands   [][]string
 	data       int // how often it is sent to write data; 0: it is measured
 	replicated bool
+	way        way
 }
 
 // title names the item's row.
 func (it item) title() string {
 	if it.replicated {
-		return "`" + it.text + "` with a replica"
+		return "`" + it.text + "` with a replica" + it.way.name
 	}
-	return "`" + it.text + "`"
+	return "`" + it.text + "`" + it.way.name
+}
+
+// key is how a key of the catalog is sent.
+func (it item) key(name string) string {
+	if it.way.sharded {
+		return name + oneSlot
+	}
+	return name
 }
 
 var (

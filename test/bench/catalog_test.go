@@ -46,6 +46,11 @@ func TestEveryCommandAboutKeysIsMeasured(t *testing.T) {
 // TestNoRowMeasuresAnError, also when it is repeated: an error costs nothing, and would look fast.
 func TestNoRowMeasuresAnError(t *testing.T) {
 	s := &server{port: servertest.Start(t).Port}
+	stop, err := startCompanions(s)
+	defer stop()
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, it := range catalog(t) {
 		if it.data == 0 {
 			it.commands = append(it.commands, it.commands...)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net"
 
@@ -41,6 +42,27 @@ func (c *client) pipeline(requests []byte) error {
 		}
 		_, _ = c.Replies.Discard(len(got) - len(end))
 	}
+}
+
+// share sends a request so many times, as that many callers do who share the connection: each waits for its own replies.
+func (c *client) share(request []byte, replies, times, callers int) error {
+	underWay, awaited := make(chan struct{}, callers-1), make(chan error, 1)
+	go func() {
+		var err error
+		for range underWay {
+			if err == nil {
+				err = c.Await(replies)
+			}
+		}
+		awaited <- err
+	}()
+	var err error
+	for i := 0; i < times && err == nil; i++ {
+		underWay <- struct{}{}
+		_, err = c.Conn.Write(request)
+	}
+	close(underWay)
+	return errors.Join(err, <-awaited)
 }
 
 // do sends one command over a connection of its own, and waits for the reply.

@@ -30,23 +30,12 @@ type node struct {
 	*server
 	api *instance.Client
 	id  string
-	// linkPort is where replicas reach it.
-	linkPort int
 }
 
 func (m *node) orders() testoperator.Orders { return testoperator.Orders{API: m.api} }
 
 // startCluster starts members, of which the first one leads. Call stop also after an error.
 func startCluster(p program, members int, lease time.Duration) (*cluster, error) {
-	c, err := startMembers(p, members, lease)
-	if err != nil {
-		return c, err
-	}
-	return c, c.assignRoles()
-}
-
-// startMembers is startCluster without any roles.
-func startMembers(p program, members int, lease time.Duration) (*cluster, error) {
 	c := &cluster{lease: lease}
 	operator, err := c.certify()
 	if err != nil {
@@ -57,7 +46,7 @@ func startMembers(p program, members int, lease time.Duration) (*cluster, error)
 			return c, err
 		}
 	}
-	return c, nil
+	return c, c.assignRoles()
 }
 
 func (c *cluster) assignRoles() error {
@@ -112,7 +101,7 @@ func (c *cluster) add(p program, operator *tls.Config) error {
 	if err != nil {
 		return err
 	}
-	m := &node{server: s, api: instance.NewClient(loopback(port), operator), linkPort: s.tlsPort}
+	m := &node{server: s, api: instance.NewClient(loopback(port), operator)}
 	c.members = append(c.members, m)
 	st, err := m.await("has loaded its data", func(st *instance.Status) bool { return st.Loading == nil })
 	if err != nil {
@@ -140,7 +129,7 @@ func (c *cluster) promote(m *node, epoch uint64) error {
 func (c *cluster) follow(m, primary *node, epoch uint64) error {
 	if _, err := m.orders().Follow(context.Background(), instance.FollowRequest{
 		Epoch: epoch, LeaseMillis: c.lease.Milliseconds(),
-		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.linkPort, TLS: true},
+		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.tlsPort, TLS: true},
 	}); err != nil {
 		return err
 	}

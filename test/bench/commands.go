@@ -31,29 +31,47 @@ func measureCommands(cfg config, r *report) error {
 	if err != nil {
 		return err
 	}
-	return compareCatalog(cfg, r, servers)
+	return compareCatalog(cfg, r, servers, way{})
 }
 
-// measureSweep is measureCommands for trios.
-func measureSweep(cfg config, r *report) error {
-	primaries, stop, err := startTrios(cfg, 0)
-	defer stop()
-	if err != nil {
-		return err
+// A way is how the catalog is sent.
+type way struct {
+	name    string // ends the names of its rows
+	sharded bool   // to a shard, which refuses some commands
+	shared  bool   // each line in a write of its own, without a wait for the replies to the last few
+}
+
+// sweep is measureCommands for trios.
+func sweep(how way) func(config, *report) error {
+	return func(cfg config, r *report) error {
+		primaries, stop, err := startTrios(cfg, how.sharded)
+		defer stop()
+		if err != nil {
+			return err
+		}
+		r.note("In a sweep, each server has two replicas, AOFs and encrypted links, which are not compressed. " +
+			"The figure is the CPU of all three, without the others' forks. Only Lockstep's replies wait for a replica.")
+		return compareCatalog(cfg, r, primaries, how)
 	}
-	r.notes = append(r.notes, "In the sweep, each server has two replicas, AOFs and encrypted links. The figure is the CPU of all three. "+
-		"Only Lockstep's replies wait for a replica. Its AOF rewrites count, and the others' forks do not.")
-	return compareCatalog(cfg, r, primaries)
 }
 
-func compareCatalog(cfg config, r *report, servers []*server) error {
+func compareCatalog(cfg config, r *report, servers []*server, how way) error {
 	items, err := parseCatalog(catalogText)
+	if err == nil && how.sharded {
+		err = inOneSlot(items, servers[0])
+	}
+	for _, s := range servers {
+		stop, companionErr := startCompanions(s)
+		defer stop()
+		err = errors.Join(err, companionErr)
+	}
 	if err != nil {
 		return err
 	}
 	var replicas []*server
 	defer func() { stopAll(replicas) }()
 	for _, it := range items {
+		it.way = how
 		if it.data == 0 && !cfg.rows.MatchString(it.title()) {
 			continue
 		}
@@ -66,7 +84,7 @@ func compareCatalog(cfg config, r *report, servers []*server) error {
 			return fmt.Errorf("%s: %w", it.title(), err)
 		}
 	}
-	r.notes = append(r.notes, fmt.Sprintf("A row in backquotes is a line of test/bench/catalog.txt, which explains the notation and has the data. "+
+	r.note(fmt.Sprintf("A row in backquotes is a line of test/bench/catalog.txt, which explains the notation and has the data. "+
 		"One client sends it up to %d deep. The figure is the server's CPU time for the whole line. Servers that lack a command are left out. "+
 		"A ratio above %.2f is measured anew with %d rounds, and only that counts. "+
 		"A row above %.2f also has the kernel's part of Lockstep's time. Where that is most of it, the reads, writes and polls "+
@@ -81,6 +99,8 @@ func compareItem(cfg config, r *report, servers []*server, it item) error {
 		switch err := it.try(s); {
 		case err == nil:
 			able = append(able, s)
+		case i == 0 && it.way.sharded && it.data == 0 && errors.Is(err, respclient.ErrRefused):
+			return nil
 		case i == 0 || it.data > 0 || !errors.Is(err, respclient.ErrRefused):
 			return fmt.Errorf("%s: %w", s.name, err)
 		}
@@ -124,7 +144,7 @@ func (it item) examine(s *server, times int) (cost, error) {
 
 // try sends the item and looks at its replies. The error wraps respclient.ErrRefused if one is an error.
 func (it item) try(s *server) error {
-	if err := s.do("DEL", "x", "y"); err != nil {
+	if err := s.do("DEL", it.key("x"), it.key("y")); err != nil {
 		return err
 	}
 	return fill(s.port, max(1, it.data)*len(it.commands), func(i int) []string { return it.commands[i%len(it.commands)] })
@@ -152,7 +172,6 @@ func (it item) cost(s *server, times int) (float64, error) {
 	}
 	defer c.close()
 	depth := min(times, catalogDepth)
-	batch := bytes.Repeat(respclient.Encode(it.commands...), depth)
 	if err := c.pipeline(nil); err != nil { // the server has accepted the connection after that
 		return 0, err
 	}
@@ -160,14 +179,25 @@ func (it item) cost(s *server, times int) (float64, error) {
 	if err != nil {
 		return 0, err
 	}
-	sent := 0
-	for ; sent < times; sent += depth {
-		if err := c.pipeline(batch); err != nil {
-			return 0, err
-		}
+	sent := (times + depth - 1) / depth * depth
+	if err := it.send(c, sent, depth); err != nil {
+		return 0, err
 	}
 	after, err := s.settledCPU()
 	return (after.micros - before.micros) / float64(sent), err
+}
+
+// send has up to depth repetitions of the item under way at once.
+func (it item) send(c *client, times, depth int) (err error) {
+	line := respclient.Encode(it.commands...)
+	if it.way.shared {
+		return c.share(line, len(it.commands), times, depth)
+	}
+	batch := bytes.Repeat(line, depth)
+	for sent := 0; sent < times && err == nil; sent += depth {
+		err = c.pipeline(batch)
+	}
+	return err
 }
 
 // settledCPU is cpu when the server has fallen asleep: the kernel's account of a running thread is up

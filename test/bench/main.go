@@ -33,7 +33,8 @@ var parts = []struct {
 }{{"cpu", measureCPU}, {"peak", measurePeak}, {"memory", measureMemory}, {"caches", measureCaches}, {"latency", measureLatency}, {"stalls", measureStalls}, {"saturated", measureSaturated},
 	{"handover", measureHandover}, {"quorum", measureQuorum}, {"frozen", measureFrozen},
 	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind},
-	{"links", measureLinks}, {"commands", measureCommands}, {"zones", measureZones}, {"sweep", measureSweep}}
+	{"links", measureLinks}, {"commands", measureCommands}, {"sweep", sweep(way{})},
+	{"shard-sweep", sweep(way{name: " on a shard", sharded: true})}, {"shared-sweep", sweep(way{name: " on a shared connection", shared: true})}}
 
 func main() {
 	log.SetFlags(0)

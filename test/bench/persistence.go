@@ -63,7 +63,7 @@ func compareLogs(cfg config, r *report, name string, programs []program, target 
 		if err := s.waitLoaded(); err != nil {
 			return writeCost{}, err
 		}
-		return writeHeld(s, 50, 1, cfg.commands, false)
+		return writeHeld(s, 50, cfg.commands, false)
 	})
 }
 

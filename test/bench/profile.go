@@ -143,7 +143,10 @@ func sendLoads(cfg config, s *server) error {
 }
 
 func sendCatalog(s *server) error {
+	stop, companionErr := startCompanions(s)
+	defer stop()
 	items, err := parseCatalog(catalogText)
+	err = errors.Join(err, companionErr)
 	for i := 0; i < len(items) && err == nil; i++ {
 		err = compareItem(config{rounds: 2}, &report{}, []*server{s}, items[i])
 	}

@@ -39,7 +39,7 @@ func measureQuorum(cfg config, r *report) error {
 	for _, load := range heldWrites {
 		name := fmt.Sprintf("a write that a replica has, %d clients", load.clients)
 		if err := compareWrites(cfg, r, name, primaries, load.target, func(s *server) (writeCost, error) {
-			return writeHeld(s, load.clients, 1, cfg.commands, s != primaries[0])
+			return writeHeld(s, load.clients, cfg.commands, s != primaries[0])
 		}); err != nil {
 			return err
 		}
@@ -66,11 +66,7 @@ func compareWrites(cfg config, r *report, name string, servers []*server, target
 	if target.p50 > 0 {
 		r.compare(row{name: name + ": p50", unit: "µs", target: target.p50}, servers, p50)
 	}
-	whose := "the primary"
-	if len(servers[0].replicas) > 0 {
-		whose = "all three"
-	}
-	r.compare(row{name: name + ": CPU of " + whose, unit: "µs", target: target.cpu}, servers, cpu)
+	r.compare(row{name: name + ": CPU of the primary", unit: "µs", target: target.cpu}, servers, cpu)
 	return nil
 }
 
@@ -103,8 +99,8 @@ func awaitReplica(s *server) error {
 	return s.do("WAIT", "1", "30000")
 }
 
-// writeHeld has clients write n times in all, each waiting for the replies to a pipeline of depth writes.
-func writeHeld(s *server, clients, depth, n int, wait bool) (writeCost, error) {
+// writeHeld has clients write n times in all, each waiting for its last reply.
+func writeHeld(s *server, clients, n int, wait bool) (writeCost, error) {
 	if clients == 1 {
 		n /= 10
 	}
@@ -116,7 +112,7 @@ func writeHeld(s *server, clients, depth, n int, wait bool) (writeCost, error) {
 	seen, errs := make([][]time.Duration, clients), make([]error, clients)
 	began := time.Now()
 	for c := range clients {
-		all.Go(func() { seen[c], errs[c] = writeOnes(s.port, uint64(c), depth, n/clients/depth, wait) })
+		all.Go(func() { seen[c], errs[c] = writeOnes(s.port, uint64(c), n/clients, wait) })
 	}
 	all.Wait()
 	took := time.Since(began)
@@ -126,11 +122,11 @@ func writeHeld(s *server, clients, depth, n int, wait bool) (writeCost, error) {
 	}
 	times := slices.Concat(seen...)
 	slices.Sort(times)
-	writes := float64(depth * len(times))
+	writes := float64(len(times))
 	return writeCost{throughput: writes / 1000 / took.Seconds(), p50: micros(quantile(times, 0.5)), cpu: (after.micros - before.micros) / writes}, nil
 }
 
-func writeOnes(port int, seed uint64, depth, n int, wait bool) ([]time.Duration, error) {
+func writeOnes(port int, seed uint64, n int, wait bool) ([]time.Duration, error) {
 	c, err := dial(port)
 	if err != nil {
 		return nil, err
@@ -139,10 +135,7 @@ func writeOnes(port int, seed uint64, depth, n int, wait bool) ([]time.Duration,
 	rng := rand.New(rand.NewPCG(seed, 1))
 	value, seen := strings.Repeat("v", 32), make([]time.Duration, 0, n)
 	for range n {
-		var commands [][]string
-		for range depth {
-			commands = append(commands, []string{"SET", "key:" + strconv.Itoa(rng.IntN(1_000_000)), value})
-		}
+		commands := [][]string{{"SET", "key:" + strconv.Itoa(rng.IntN(1_000_000)), value}}
 		if wait {
 			commands = append(commands, []string{"WAIT", "1", "0"})
 		}

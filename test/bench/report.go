@@ -35,6 +35,13 @@ type report struct {
 	notes      []string
 }
 
+// note adds a note, unless another part has.
+func (r *report) note(text string) {
+	if !slices.Contains(r.notes, text) {
+		r.notes = append(r.notes, text)
+	}
+}
+
 func (r *report) failed() bool {
 	for _, row := range r.rows {
 		if row.missed() {

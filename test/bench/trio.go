@@ -10,10 +10,10 @@ import (
 )
 
 // A trio is a primary and two replicas with AOFs and encrypted links: ours as the operator deploys them by default, and the others
-// without any wait for replicas.
+// without any wait for replicas. A sharded trio has all slots of a Redis Cluster.
 
-// startTrios returns the primary of each program. roundTrip, unless 0, lies between a primary and its replicas. Call stop also after an error.
-func startTrios(cfg config, roundTrip time.Duration) (primaries []*server, stop func(), err error) {
+// startTrios returns the primary of each program. Call stop also after an error.
+func startTrios(cfg config, sharded bool) (primaries []*server, stop func(), err error) {
 	var stops []func()
 	stop = func() {
 		for _, stop := range slices.Backward(stops) {
@@ -21,23 +21,11 @@ func startTrios(cfg config, roundTrip time.Duration) (primaries []*server, stop 
 		}
 	}
 	for _, p := range cfg.programs {
-		var link *longLink
-		stops = append(stops, func() { link.stop() }) // after the servers, whose connections it waits for
-		reach := func(port int) (int, error) {
-			if roundTrip == 0 {
-				return port, nil
-			}
-			var err error
-			if link, err = startLongLink(port, roundTrip); err != nil {
-				return 0, err
-			}
-			return link.port, nil
-		}
 		startTrio := startTheirTrio
 		if p.ours {
 			startTrio = startOurTrio
 		}
-		primary, stopTrio, err := startTrio(p.fsync("everysec"), reach)
+		primary, stopTrio, err := startTrio(p.fsync("everysec"), sharded)
 		stops = append(stops, stopTrio)
 		if err != nil {
 			return nil, stop, fmt.Errorf("start three of %s: %w", p.name, err)
@@ -47,38 +35,57 @@ func startTrios(cfg config, roundTrip time.Duration) (primaries []*server, stop 
 	return primaries, stop, nil
 }
 
-// A route returns the port through which replicas reach a port of their primary.
-type route func(port int) (int, error)
-
-func startOurTrio(p program, reach route) (primary *server, stop func(), err error) {
-	c, err := startMembers(p, 3, 10*time.Second)
+func startOurTrio(p program, sharded bool) (primary *server, stop func(), err error) {
+	c, err := startCluster(p, 3, 10*time.Second)
 	if err != nil {
 		return nil, c.stop, err
 	}
-	first := c.members[0]
-	first.linkPort, err = reach(first.linkPort)
+	primary = c.members[0].server
 	for _, m := range c.members[1:] {
-		first.replicas = append(first.replicas, m.server)
+		primary.replicas = append(primary.replicas, m.server)
 	}
-	return first.server, c.stop, errors.Join(err, c.assignRoles())
+	if sharded {
+		err = c.takeAllSlots()
+	}
+	return primary, c.stop, err
 }
 
-func startTheirTrio(p program, reach route) (primary *server, stop func(), err error) {
-	p.args = append(p.args, "--repl-diskless-sync-delay", "0", "--tls-ciphersuites", "TLS_AES_128_GCM_SHA256")
-	if primary, err = start(p); err != nil {
-		return nil, func() {}, err
-	}
-	stop = func() { stopAll(append(primary.replicas, primary)) }
-	port, err := reach(primary.tlsPort)
-	p.args = append(p.args, "--tls-replication", "yes", "--tls-ca-cert-file", filepath.Join(primary.dir, "cert.pem"),
-		"--replicaof", "127.0.0.1", strconv.Itoa(port))
-	for range 2 {
-		var replica *server
-		if err == nil {
-			replica, err = start(p)
+func startTheirTrio(p program, sharded bool) (primary *server, stop func(), err error) {
+	p.args = append(p.args, "--repl-diskless-sync-delay", "0", "--tls-ciphersuites", "TLS_AES_128_GCM_SHA256",
+		"--tls-replication", "yes", "--tls-ca-cert-file", "cert.pem")
+	var all []*server
+	stop = func() { stopAll(all) }
+	var primaryBus string
+	for i := range 3 {
+		bus, err := freePort()
+		if err != nil {
+			return nil, stop, err
 		}
+		own := p
+		if sharded {
+			own.args = slices.Concat(p.args, []string{"--cluster-enabled", "yes", "--cluster-port", strconv.Itoa(bus)})
+		}
+		if i > 0 {
+			own.args = slices.Concat(own.args, []string{"--tls-ca-cert-file", filepath.Join(primary.dir, "cert.pem")})
+		}
+		s, err := start(own)
+		if err != nil {
+			return nil, stop, err
+		}
+		if all = append(all, s); i == 0 {
+			primary, primaryBus = s, strconv.Itoa(bus)
+		}
+	}
+	primary.replicas = all[1:]
+	if sharded {
+		err = formCluster(primary, primaryBus)
+	} else {
+		for _, replica := range primary.replicas {
+			err = errors.Join(err, replica.do("REPLICAOF", "127.0.0.1", strconv.Itoa(primary.tlsPort)))
+		}
+	}
+	for _, replica := range primary.replicas {
 		if err == nil {
-			primary.replicas = append(primary.replicas, replica)
 			err = awaitLevel(primary, replica)
 		}
 	}

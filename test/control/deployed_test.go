@@ -101,6 +101,7 @@ func deployLockstep(t *testing.T, setup deployed.Setup, spec v1alpha1.LockstepCl
 	} else {
 		c.addNodes(3)
 	}
+	c.kubelet.bindsSource = setup.Delay
 	c.create(spec)
 	c.start()
 	c.ready()
@@ -140,6 +141,14 @@ func deployContestants(t *testing.T, setup deployed.Setup) []*deployed.Contestan
 		t.Cleanup(stop)
 		c.succeeds(err)
 		all = append(all, theirs)
+	}
+	if setup.Delay {
+		for _, contestant := range all {
+			address, err := contestant.LinkAddress(t.Context())
+			c.succeeds(err)
+			delayLinks(t, address)
+			c.succeeds(contestant.Relink(t.Context()))
+		}
 	}
 	return all
 }

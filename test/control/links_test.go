@@ -5,6 +5,10 @@ import (
 	"net"
 	"os/exec"
 	"strings"
+	"testing"
+
+	"github.com/lockstep-db/lockstep/test/rig/kubelet"
+	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
 // limitLinks limits what an instance sends to others to a rate in bytes a second, until mend is called. With 0 nothing
@@ -42,4 +46,26 @@ func (k *node) limitLinks(rate int, from string, to ...string) (mend func()) {
 		tc("filter add dev lo parent 1: protocol ip u32 match ip src %s match ip dst %s flowid 1:%d", ipOf(from), ipOf(name), i+1)
 	}
 	return mend
+}
+
+// delayLinks puts the distance between zones into new connections to an address, if they come from an instance that binds its
+// source address. A relay adds the delay, because not every kernel has netem.
+func delayLinks(t *testing.T, to string) {
+	t.Helper()
+	if !kubelet.Isolated() {
+		t.Fatal("needs a network namespace, to redirect links")
+	}
+	relay := proxy.Start(t, to)
+	relay.SetDistance(proxy.BetweenZones)
+	nft := func(script string) {
+		t.Helper()
+		if out, err := exec.Command("nft", script).CombinedOutput(); err != nil {
+			t.Fatalf("nft %s: %v: %s", script, err, out)
+		}
+	}
+	host, port, _ := net.SplitHostPort(to) // nft refuses empty ones
+	table := fmt.Sprint("ip delay", relay.Port())
+	nft(fmt.Sprintf("table %s { chain links { type nat hook output priority -100; ip saddr != %s ip daddr %s tcp dport %s dnat to %s; }; }",
+		table, kubelet.IsolatedClients, host, port, relay.Addr()))
+	t.Cleanup(func() { nft("delete table " + table) })
 }

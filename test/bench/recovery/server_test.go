@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,6 +22,12 @@ const patience = 15 * time.Minute
 // directives give every server an AOF that only BGREWRITEAOF rewrites, and let a full resync begin at once.
 var directives = []string{"--appendonly", "yes", "--auto-aof-rewrite-percentage", "0", "--repl-diskless-sync-delay", "0",
 	"--repl-timeout", "900"}
+
+// quickest is what each peer gets for its quickest recovery that still compresses the snapshot.
+var quickest = map[string][]string{
+	"valkey-server": {"--repl-diskless-load", "swapdb", "--rdbcompression", "lz4"},
+	"redis-server":  {"--repl-diskless-load", "swapdb"},
+}
 
 func must(b *testing.B, err error) {
 	b.Helper()
@@ -67,7 +75,7 @@ type server struct {
 func start(b *testing.B, program, dir string) *server {
 	s := &server{b: b}
 	s.Port = rig.FreePort(b)
-	s.Process = launch(b, program, rig.Arguments(s.Port, dir, directives)...)
+	s.Process = launch(b, program, rig.Arguments(s.Port, dir, slices.Concat(directives, quickest[filepath.Base(program)]))...)
 	awaitOutput(b, s.Process, rig.ServerReady)
 	conn, err := net.Dial("tcp", s.Addr())
 	must(b, err)

@@ -3,11 +3,10 @@ package deployed
 import (
 	"cmp"
 	"math/rand/v2"
-	"runtime"
 	"sync"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/lockstep-db/lockstep/test/rig/precise"
 )
 
 // sendAtRate sends n requests in an open loop: each leaves when it is due, whether or not earlier ones have their replies.
@@ -37,30 +36,21 @@ func sendAtRate(clients []*client, n, rate int, next func(client int) request) (
 		})
 	}
 	wg.Go(func() {
-		sleepUntil, due := preciseSleeper(), time.Now()
-		for turn := 0; turn < n && err == nil; turn++ {
-			due = due.Add(time.Duration(rand.ExpFloat64() * float64(time.Second) / float64(rate)))
-			sleepUntil(due)
-			i := turn % len(clients)
-			r := next(i)
-			sent[i] <- inFlight{time.Now(), r.replies}
-			_, err = clients[i].Conn.Write(r.bytes)
-		}
+		precise.Sleeping(func(sleepUntil func(time.Time)) {
+			due := time.Now()
+			for turn := 0; turn < n && err == nil; turn++ {
+				due = due.Add(time.Duration(rand.ExpFloat64() * float64(time.Second) / float64(rate)))
+				sleepUntil(due)
+				i := turn % len(clients)
+				r := next(i)
+				sent[i] <- inFlight{time.Now(), r.replies}
+				_, err = clients[i].Conn.Write(r.bytes)
+			}
+		})
 		for _, s := range sent {
 			close(s)
 		}
 	})
 	wg.Wait()
 	return took, cmp.Or(err, cmp.Or(errs...))
-}
-
-// preciseSleeper takes the thread of the calling goroutine for good. The runtime's timers round up to milliseconds.
-func preciseSleeper() (sleepUntil func(time.Time)) {
-	runtime.LockOSThread()
-	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, 1, 0, 0, 0) // otherwise a sleep takes 50 µs longer
-	return func(due time.Time) {
-		for left := time.Until(due); left > 0; left = time.Until(due) {
-			_ = unix.Nanosleep(new(unix.NsecToTimespec(int64(left))), nil) // a signal ends it early
-		}
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"strconv"
 	"strings"
@@ -102,6 +103,36 @@ func (c *Contestant) replicated(ctx context.Context) (replication, error) {
 	bytes, errBytes := c.infoNumber(ctx, c.Primary(), "stats", "total_net_repl_output_bytes")
 	resyncs, errResyncs := c.infoNumber(ctx, c.Primary(), "stats", "sync_full")
 	return replication{bytes, resyncs}, errors.Join(errBytes, errResyncs)
+}
+
+// LinkAddress is where the replicas reach the primary.
+func (c *Contestant) LinkAddress(ctx context.Context) (address string, err error) {
+	err = c.eachReplica(ctx, func(replica string) error {
+		port, err := c.infoNumber(ctx, replica, "replication", "master_port")
+		host, _, _ := net.SplitHostPort(c.Primary())
+		address = net.JoinHostPort(host, fmt.Sprint(port))
+		return err
+	})
+	return address, err
+}
+
+// Relink has the replicas connect anew.
+func (c *Contestant) Relink(ctx context.Context) error {
+	return c.eachReplica(ctx, func(replica string) error {
+		_, err := c.ask(ctx, replica, []string{"CLIENT", "KILL", "TYPE", "master"})
+		return err
+	})
+}
+
+// eachReplica calls do with the address of each replica, once all have caught up.
+func (c *Contestant) eachReplica(ctx context.Context, do func(address string) error) error {
+	err := c.catchUp(ctx)
+	for _, in := range c.Instances() {
+		if err == nil && in.Address != c.Primary() {
+			err = do(in.Address)
+		}
+	}
+	return err
 }
 
 // checkLinks fails unless all links are compressed, or else none.

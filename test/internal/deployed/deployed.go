@@ -23,6 +23,7 @@ type Setup struct {
 	BesideNever          bool // the only other contestant is Lockstep with compression Never
 	MaxLoss              bool // Lockstep has durability.maxLoss, and the only other contestant is Lockstep in mode Async
 	NoRewrites           bool // no contestant rewrites its AOF
+	Delay                bool // a round trip between the primary and its replicas takes 1 ms
 	Peers                PeerOption
 }
 
@@ -41,15 +42,20 @@ var Default = Setup{}
 
 // Setups are those that are measured, in the order of the report.
 var Setups = append(slices.Clone(InManual),
-	Setup{BesideNever: true}, Setup{OneZone: true}, Setup{AlwaysCompress: true}, Setup{MaxLoss: true}, Setup{Quorum: true, TLS: true})
+	Setup{Delay: true, Peers: PeersWait}, Setup{BesideNever: true}, Setup{OneZone: true},
+	Setup{AlwaysCompress: true}, Setup{MaxLoss: true}, Setup{Quorum: true, TLS: true})
 
 // InManual are the setups whose ratios the manual has.
-var InManual = []Setup{Default, {Peers: PeersEncrypt}, {Peers: PeersCompress}, {Peers: PeersWait}, {NoRewrites: true}, {Async: true}}
+var InManual = []Setup{Default, {Peers: PeersEncrypt}, {Peers: PeersCompress}, {Peers: PeersWait},
+	{Delay: true, Peers: PeersEncrypt}, {NoRewrites: true}, {Async: true}}
 
 func (s Setup) String() string {
 	name := "three zones"
 	if s.OneZone {
 		name = "one zone"
+	}
+	if s.Delay {
+		name += " 1 ms apart"
 	}
 	if s.AlwaysCompress {
 		name += ", compression Always"
@@ -83,7 +89,10 @@ func (s Setup) besideItself() bool { return s.BesideNever || s.MaxLoss }
 
 // includes reports whether a workload is measured in this setup.
 func (s Setup) includes(w workload) bool {
-	return s == Default || w.everySetup || (s.BesideNever && w.bulk)
+	showsCompression := s.BesideNever || s.Peers == PeersCompress
+	// WAIT would hold up all later commands on a shared connection.
+	showsDelay := s.Delay && s.Peers != PeersWait
+	return s == Default || w.everySetup || (showsCompression && w.bulk) || (showsDelay && w.shared())
 }
 
 // hasFailovers is false where only zones or compression differ, which play no part in a failover.

@@ -31,6 +31,7 @@ const everydayRate, steadyRate = 2000, 10_000
 var workloads = []workload{
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, rate: everydayRate, everySetup: true},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, rate: steadyRate, everySetup: true},
+	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 1, keys: 20_000, rate: everydayRate},
 	{command: "SET", kind: "session", value: values.Session, depth: 1, clients: 50, keys: 50_000, rate: steadyRate},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 1, clients: 50, keys: 20_000, everySetup: true},
 	{command: "SET", kind: "JSON", value: values.JSON, depth: 16, clients: 50, keys: 20_000, everySetup: true},
@@ -45,12 +46,18 @@ func (w workload) writes() bool { return w.command == "SET" }
 
 func (w workload) paced() bool { return w.rate > 0 }
 
+// shared reports whether all requests go over one connection, as with many client libraries.
+func (w workload) shared() bool { return w.paced() && w.clients == 1 }
+
 func (w workload) atPeak() bool { return w.rate == 0 }
 
 func (w workload) String() string {
 	name := w.command + " " + w.kind
 	if w.depth > 1 {
 		name += fmt.Sprint(", pipeline ", w.depth)
+	}
+	if w.shared() {
+		name += ", shared connection"
 	}
 	if w.rate > 0 {
 		return fmt.Sprintf("%s, %d a second", name, w.rate)

@@ -50,7 +50,7 @@ func (r *Report) conditions() string {
 	}
 	return fmt.Sprintf("Measured by `make bench-deployed`, with %s, in %d rounds of %v, and up to %d for noisy rows. "+
 		"Load average, the benchmark's own included: %s. "+
-		"Nodes are simulated: servers and clients are processes on one machine, without network delay.\n",
+		"Nodes are simulated: servers and clients are processes on one machine.\n",
 		provenance.Describe(), r.Plan.Rounds, r.Plan.Burst, (1+r.Plan.Repeats)*r.Plan.Rounds, load)
 }
 

@@ -76,6 +76,9 @@ var ownDirective = regexp.MustCompile(`(?m)^(lockstep-|tls-|port |dir ).*\n`)
 
 func (s *sentinelCluster) startServer(port int, primary string) error {
 	config := ownDirective.ReplaceAllString(s.Config, "") + fmt.Sprintf("masterauth %q\nreplica-announce-ip %s\n", s.password, s.Host)
+	if s.Setup.Delay {
+		config += "bind-source-addr " + s.Host + "\n" // by which the links are told from clients
+	}
 	isReplica := primary != s.address(port)
 	switch s.Setup.Peers {
 	case PeersEncrypt:

@@ -26,6 +26,9 @@ const (
 	isolatedVariable = "LOCKSTEP_RIG_ISOLATED"
 )
 
+// IsolatedClients is the source address of connections in Isolate's namespace, unless a program binds another.
+const IsolatedClients = isolatedPrefix + ".0.1"
+
 // Isolated reports whether this process was started by Isolate.
 func Isolated() bool { return os.Getenv(isolatedVariable) != "" }
 

@@ -5,6 +5,8 @@ import (
 	"io"
 	"net"
 	"time"
+
+	"github.com/lockstep-db/lockstep/test/rig/precise"
 )
 
 // Distance is what a real network adds. The zero value adds nothing.
@@ -12,6 +14,9 @@ type Distance struct {
 	RoundTrip      time.Duration
 	BytesPerSecond int // of each connection, in each direction; 0: no limit
 }
+
+// BetweenZones is usual for two zones of a cloud.
+var BetweenZones = Distance{RoundTrip: time.Millisecond}
 
 // SetDistance applies to the connections that begin from now on.
 func (p *Proxy) SetDistance(d Distance) {
@@ -43,10 +48,12 @@ func (p *Proxy) wayTo(far net.Conn) io.WriteCloser {
 	p.running.Go(func() {
 		defer close(l.arrived)
 		defer far.Close()
-		for packet := range l.underWay {
-			time.Sleep(time.Until(packet.due))
-			_, _ = far.Write(packet.data) // the other direction notices the end
-		}
+		precise.Sleeping(func(sleepUntil func(time.Time)) {
+			for packet := range l.underWay {
+				sleepUntil(packet.due)
+				_, _ = far.Write(packet.data) // the other direction notices the end
+			}
+		})
 	})
 	return l
 }
