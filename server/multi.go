@@ -55,6 +55,8 @@ type transaction struct {
 const (
 	transactionWords = 32
 	transactionText  = 1 << 10
+	// A transaction that needs more takes twice as much each time, up to this multiple. The next one finds that memory.
+	transactionGrowth = 16
 )
 
 // withFree returns chunk if it has room for n more elements, and otherwise an empty one that has.
@@ -62,7 +64,7 @@ func withFree[T any](chunk []T, n, least int) []T {
 	if cap(chunk)-len(chunk) >= n {
 		return chunk
 	}
-	return make([]T, 0, max(n, least))
+	return make([]T, 0, max(n, least, min(2*cap(chunk), transactionGrowth*least)))
 }
 
 // keepQueued copies the arguments of c's request, which alias the read buffer. Large values get
@@ -93,7 +95,8 @@ func (s *Server) keepQueued(c *conn, args [][]byte) [][]byte {
 
 // recycle keeps the memory of a small transaction that has been executed for the next one.
 func (s *Server) recycle(tx *transaction) {
-	if len(tx.queue) <= transactionWords && cap(tx.words) <= transactionWords && cap(tx.text) <= transactionText {
+	const mostWords, mostText = transactionGrowth * transactionWords, transactionGrowth * transactionText
+	if cap(tx.queue) <= mostWords && cap(tx.words) <= mostWords && cap(tx.text) <= mostText {
 		clear(tx.queue)
 		clear(tx.words)
 		*tx = transaction{queue: tx.queue[:0], words: tx.words[:0], text: tx.text[:0]}

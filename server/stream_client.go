@@ -15,11 +15,12 @@ type streamClient struct {
 	dirtyBefore int64          // env.Stats.Dirty when the request began
 }
 
-// newStreamClient calls the two ends of the stream as CLIENT LIST shows them.
+// newStreamClient calls the two ends of the stream as CLIENT LIST shows them. Its replies borrow large values, so that a pop
+// does not copy one for nobody.
 func (s *Server) newStreamClient(peer, local string, db int) streamClient {
 	s.nextClientID++
 	return streamClient{s: s, c: &conn{server: s, Socket: wire.Socket{FD: -1}, id: s.nextClientID, flags: flagPrimary | flagAuthenticated, db: db, peer: peer, local: local,
-		created: s.clock.Mono, lastUsed: s.clock.Mono, out: wire.Output{Writer: resp.Writer{Proto: 2}}}}
+		created: s.clock.Mono, lastUsed: s.clock.Mono, out: wire.Output{Writer: resp.Writer{Proto: 2, Borrows: true}}}}
 }
 
 // execute executes a request, which was sent as size bytes, and returns the command that has failed in
@@ -27,7 +28,7 @@ func (s *Server) newStreamClient(peer, local string, db int) streamClient {
 func (t *streamClient) execute(args [][]byte, size int) *failedCommand {
 	t.dirtyBefore = t.s.env.Stats.Dirty
 	t.s.request(t.c, command.Untolerated(args), size)
-	t.c.out.Buf = t.c.out.Buf[:0]
+	t.s.buffers.Cut(&t.c.out, 0)
 	if cap(t.c.out.Buf) > wire.KeepOut {
 		t.c.out.Buf = nil // the cron does not visit this connection
 	}

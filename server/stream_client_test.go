@@ -33,7 +33,12 @@ func TestRepliesThatNobodyReadsTakeNoMemory(t *testing.T) {
 	}
 
 	do("SET string", make([]byte, size))
+	runtime.ReadMemStats(&before)
 	do("GETSET string short")
+	runtime.ReadMemStats(&after)
+	if took := after.TotalAlloc - before.TotalAlloc; took > size/4 || s.keyspace.Kept() != 0 {
+		t.Errorf("replacing %d bytes took %d, and %d are still lent", size, took, s.keyspace.Kept())
+	}
 	if kept := cap(stream.c.out.Buf); kept > wire.KeepOut {
 		t.Errorf("a buffer of %d bytes is kept for replies", kept)
 	}

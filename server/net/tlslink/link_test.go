@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"io"
+	"math"
 	"math/rand/v2"
 	"runtime"
 	"syscall"
@@ -224,6 +225,18 @@ func TestPiecesThatAreGatheredLeaveTogetherAndWithoutNewMemory(t *testing.T) {
 	}
 	if n, errno := server.Gather(s, pieces[0]); n != 0 || errno != syscall.EAGAIN || server.Pending() > 2*tlslink.MaxWrite {
 		t.Errorf("with a full socket %d bytes are taken (%v), and %d are pending", n, errno, server.Pending())
+	}
+}
+
+func TestALargeWriteNeedsNoNewBuffer(t *testing.T) {
+	_, server := pair(t, authority(t))
+	s, large := &sink{}, make([]byte, 40<<10)
+	fewest := math.Inf(1) // a pool may drop a buffer at any time, and often does under the race detector
+	for range 100 {
+		fewest = min(fewest, testing.AllocsPerRun(1, func() { _, _ = server.Link.Write(s, large) }))
+	}
+	if fewest > 0 {
+		t.Errorf("each write allocates %v times", fewest)
 	}
 }
 

@@ -17,10 +17,11 @@ type transport struct {
 
 	taken records // what crypto/tls has read
 
-	in   []byte // ciphertext of the Read under way that was not taken yet
-	eof  bool   // nothing follows in
-	out  []byte // ciphertext to be sent
-	sent int    // out[:sent] is
+	in    []byte // ciphertext of the Read under way that was not taken yet
+	eof   bool   // nothing follows in
+	out   []byte // ciphertext to be sent
+	sent  int    // out[:sent] is
+	small []byte // what out was, while that is a large buffer
 }
 
 // errNothing says that in is empty. For crypto/tls it is an error that passes.
@@ -52,8 +53,12 @@ func (t *transport) Write(p []byte) (int, error) {
 	if !t.live {
 		return t.paced(t.file.Write, p)
 	}
-	if len(t.out)+len(p) > keepOut && cap(t.out) < largeOut {
-		t.out = append(largeOuts.Get().(*[largeOut]byte)[:0], t.out...)
+	switch need := len(t.out) + len(p); {
+	case need <= cap(t.out):
+	case need <= keepOut:
+		t.out = append(make([]byte, 0, min(2*need, keepOut)), t.out...)
+	case cap(t.out) < largeOut:
+		t.small, t.out = t.out[:0], append(largeOuts.Get().(*[largeOut]byte)[:0], t.out...)
 	}
 	t.out = append(t.out, p...)
 	return len(p), nil
@@ -62,8 +67,9 @@ func (t *transport) Write(p []byte) (int, error) {
 // A link keeps only a small buffer. Links share the large ones, since a new one for each write
 // cost more than to encrypt.
 const (
-	// keepOut is how much of a buffer a link keeps between writes.
-	keepOut = 17 << 10
+	// keepOut is how much of a buffer a link keeps between writes. It is less than a full record, which would be
+	// copied twice if more follow.
+	keepOut = 16 << 10
 	// largeOut has room for what may be pending, with the frames of its records.
 	largeOut = maxGathered + MaxWrite + 4<<10
 )
@@ -75,9 +81,10 @@ func (t *transport) allSent() {
 	if cap(t.out) == largeOut {
 		largeOuts.Put((*[largeOut]byte)(t.out[:largeOut]))
 	}
-	if t.out, t.sent = t.out[:0], 0; cap(t.out) > keepOut {
-		t.out = nil
+	if cap(t.out) > keepOut {
+		t.out, t.small = t.small, nil
 	}
+	t.out, t.sent = t.out[:0], 0
 }
 
 // paced reads or writes during the handshake, which may have to wait for the peer.

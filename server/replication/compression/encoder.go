@@ -10,8 +10,8 @@ import (
 	"github.com/lockstep-db/lockstep/server/replication/compression/lz"
 )
 
-// selfSufficient is the length from which a frame has most of its repetitions within itself. S2 finds those in less
-// than half the time of package lz.
+// selfSufficient is the length from which a frame has most of its repetitions within itself. S2 finds those in
+// two thirds of the time of package lz.
 const selfSufficient = 8 << 10
 
 // leastContent is below a write of any substance, and above a heartbeat.
@@ -25,7 +25,6 @@ type encoder struct {
 	zstd    *zstd.Encoder // nil until it is needed
 	zstdOut bytes.Buffer
 	packed  []byte // of one frame; reused
-	joined  []byte // its content in one piece; reused
 }
 
 // restart makes the next frame independent of all before it.
@@ -37,13 +36,12 @@ func (e *encoder) restart() {
 	}
 }
 
-// appendFrame adds the frame for content, which has n bytes, and says whether it is compressed.
-func (e *encoder) appendFrame(dst []byte, content [][]byte, n int, effort Effort) (_ []byte, compressed bool, err error) {
+// appendFrame adds the frame for content, which has n bytes.
+func (e *encoder) appendFrame(dst []byte, content [][]byte, n int, used codec) (_ []byte, err error) {
 	var packed []byte
-	used := choose(n, effort)
 	if used != stored {
 		if packed, err = e.pack(used, content); err != nil {
-			return dst, false, err
+			return dst, err
 		}
 	}
 	second := uint64(len(packed))<<flagBits | uint64(used)
@@ -55,43 +53,39 @@ func (e *encoder) appendFrame(dst []byte, content [][]byte, n int, effort Effort
 	if used == stored {
 		dst = appendFrom(dst, content, 0)
 	}
-	return binary.LittleEndian.AppendUint32(dst, checksum(content)), used != stored, nil
+	return binary.LittleEndian.AppendUint32(dst, checksum(content)), nil
 }
 
-func choose(n int, effort Effort) codec {
+// streamCodec is for a frame of the replication stream with n bytes. Its bytes count, because they flow all the time.
+func streamCodec(n int, effort Effort) codec {
 	switch {
 	case effort == Off || n < leastContent:
 		return stored
 	case effort == Best:
 		return codecZstd
-	case n < selfSufficient:
-		return codecLZ
 	}
-	return codecS2
+	return codecLZ
 }
 
-// pack returns bytes that are valid until the next call.
+// catchUpCodec is for a frame of a snapshot, or of the backlog on disk. Its time counts, because the cluster lacks a replica meanwhile.
+func catchUpCodec(n int, effort Effort) codec {
+	if effort == Fast && n >= selfSufficient {
+		return codecS2
+	}
+	return streamCodec(n, effort)
+}
+
+// pack returns bytes that are valid until the next call. The content for S2 is in one piece.
 func (e *encoder) pack(with codec, content [][]byte) ([]byte, error) {
 	switch with {
 	case codecLZ:
 		e.packed = e.lz.Append(e.packed[:0], content)
 	case codecS2:
-		e.packed = s2.Encode(e.packed[:cap(e.packed)], e.join(content))
+		e.packed = s2.Encode(e.packed[:cap(e.packed)], content[0])
 	default:
 		return e.packZstd(content)
 	}
 	return e.packed, nil
-}
-
-func (e *encoder) join(content [][]byte) []byte {
-	if len(content) == 1 {
-		return content[0]
-	}
-	e.joined = e.joined[:0]
-	for _, p := range content {
-		e.joined = append(e.joined, p...)
-	}
-	return e.joined
 }
 
 func (e *encoder) packZstd(content [][]byte) (_ []byte, err error) {

@@ -91,10 +91,11 @@ func (s *Stream) add(at int64, content [][]byte, n int, effort Effort) (err erro
 	if f.restarts {
 		s.encoder.restart()
 	}
-	if s.buf, f.compressed, err = s.encoder.appendFrame(s.buf, content, n, effort); err != nil {
+	used := streamCodec(n, effort)
+	if s.buf, err = s.encoder.appendFrame(s.buf, content, n, used); err != nil {
 		return err
 	}
-	f.end = len(s.buf)
+	f.end, f.compressed = len(s.buf), used != stored
 	s.frames, s.end = append(s.frames, f), at+int64(n)
 	return nil
 }

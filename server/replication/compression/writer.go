@@ -45,7 +45,7 @@ func (w *Writer) Pending() int { return len(w.out) - w.sent + w.to.Pending() }
 func (w *Writer) Write(p []byte) (int, syscall.Errno) {
 	return w.write([][]byte{p}, func(n int, effort Effort) (int, error) {
 		w.stream.leave(w)
-		return n, w.ownFrame(n, effort)
+		return n, w.ownFrame(n, catchUpCodec(n, effort))
 	})
 }
 
@@ -62,7 +62,7 @@ func (w *Writer) WriteStream(at int64, parts [][]byte) (int, syscall.Errno) {
 		}
 		if shared == nil {
 			w.stream.wentAlone(w, at+int64(n), effort)
-			return n, w.ownFrame(n, effort)
+			return n, w.ownFrame(n, streamCodec(n, effort))
 		}
 		w.takeShared(shared)
 		return shared.content, nil
@@ -104,9 +104,9 @@ func (w *Writer) allowedEffort() Effort {
 	return w.Effort
 }
 
-func (w *Writer) ownFrame(n int, effort Effort) error {
-	out, compressed, err := w.own.appendFrame(w.out, w.content, n, effort)
-	w.yield.note(n, len(out)-len(w.out), compressed)
+func (w *Writer) ownFrame(n int, with codec) error {
+	out, err := w.own.appendFrame(w.out, w.content, n, with)
+	w.yield.note(n, len(out)-len(w.out), with != stored)
 	w.out = out
 	return err
 }

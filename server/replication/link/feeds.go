@@ -25,9 +25,15 @@ func (n *Node) FeedReplicas() {
 		return
 	}
 	n.noteSent()
+	n.feed(fresh, false) // first, because replies wait for these replicas, and each write to a socket takes microseconds
+	n.feed(fresh, true)
+}
+
+// feed is FeedReplicas for those that read in batches, or for the others.
+func (n *Node) feed(fresh int64, batching bool) {
 	for i := len(n.feeds) - 1; i >= 0; i-- {
 		f := n.feeds[i]
-		if f.cursor == nil || f.cursor.Pending() == 0 {
+		if f.promptness.batches != batching || f.cursor == nil || f.cursor.Pending() == 0 {
 			continue
 		}
 		if f.overLimit() {

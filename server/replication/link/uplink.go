@@ -302,7 +302,7 @@ func (u *Uplink) send(p []byte) {
 func (u *Uplink) flush() {
 	n, errno := u.socket.Write(u.out)
 	if errno == 0 {
-		u.out = u.out[n:]
+		u.out = u.out[:copy(u.out, u.out[n:])] // the next acknowledgement finds the room
 	}
 	// Reading will report a broken link, perhaps only after a load has ended.
 	broken := errno != 0 && errno != syscall.EAGAIN

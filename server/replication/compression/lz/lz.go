@@ -12,8 +12,8 @@
 //	uvarint    added to the length of the match, if its four bits are 15
 //
 // On JSON values of 900 bytes that are flushed one by one, this codec leaves 0.34 of the bytes. S2 and LZ4 leave 0.8, S2 with a
-// dictionary 0.47, and zstd 0.27 in four times the time. From 20 values on, S2 is nearly as good in a third of the time, so
-// large frames use S2.
+// dictionary 0.47, and zstd 0.27 in four times the time. In frames of 16 to 64 KiB, S2 leaves a tenth to a fifth more than
+// this codec, in two thirds of the time.
 package lz
 
 const (
