@@ -34,7 +34,8 @@ var parts = []struct {
 	{"handover", measureHandover}, {"quorum", measureQuorum}, {"frozen", measureFrozen},
 	{"copies", measureCopies}, {"persistence", measurePersistence}, {"behind", measureBehind},
 	{"links", measureLinks}, {"commands", measureCommands}, {"sweep", sweep(way{})},
-	{"shard-sweep", sweep(way{name: " on a shard", sharded: true})}, {"shared-sweep", sweep(way{name: " on a shared connection", shared: true})}}
+	{"shard-sweep", sweep(way{name: " on a shard", sharded: true})},
+	{"shared-sweep", sweep(way{name: " on a shared connection", shared: true})}}
 
 func main() {
 	log.SetFlags(0)

@@ -72,7 +72,8 @@ func startTheirTrio(p program, sharded bool) (primary *server, stop func(), err 
 		if err != nil {
 			return nil, stop, err
 		}
-		if all = append(all, s); i == 0 {
+		all = append(all, s)
+		if i == 0 {
 			primary, primaryBus = s, strconv.Itoa(bus)
 		}
 	}

@@ -100,7 +100,7 @@ func TestBulkThatOutgrowsTheRememberedChecksumsArrivesWhole(t *testing.T) {
 }
 
 func TestALinkThatStoresTakesTheFrameThatAnotherHasCompressed(t *testing.T) {
-	content, stream := text(rand.New(rand.NewPCG(1, 0)), MaxContent), &Stream{}
+	content, stream := text(rand.New(rand.NewPCG(1, 0)), mostEncoded), &Stream{}
 	first := sendOverNewLink(t, stream, Fast, content)
 	if second := sendOverNewLink(t, stream, Off, content); second.Written != first.Written {
 		t.Errorf("the second link has sent %d bytes, and the first %d", second.Written, first.Written)

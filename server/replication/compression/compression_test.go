@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockstep-db/lockstep/server/replication/compression/lz"
 	"github.com/lockstep-db/lockstep/test/rig/costcheck"
 )
 
@@ -113,6 +114,12 @@ func TestDataThatDoesNotShrinkIsOnlySampled(t *testing.T) {
 	w.Written = 0
 	if send(w, text(random, size)); w.Written > size/4 {
 		t.Errorf("text after it takes %d bytes", w.Written)
+	}
+}
+
+func TestAFrameThatGrowsStillFitsTheReader(t *testing.T) {
+	if grown := lz.MaxEncoded(mostEncoded); grown > maxPacked {
+		t.Errorf("a frame can grow to %d bytes, and a replica refuses more than %d", grown, maxPacked)
 	}
 }
 

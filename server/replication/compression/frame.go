@@ -39,6 +39,8 @@ const (
 	MaxContent = 64 << 10
 	// maxPacked leaves room for a codec's headers around content that does not shrink.
 	maxPacked = MaxContent + 64
+	// mostEncoded is the content of a frame that may be compressed. Package lz can make it a 15th longer, which has to fit maxPacked.
+	mostEncoded = 60 << 10
 	// window is how far back zstd finds repetitions. Each side keeps about twice as much.
 	window  = 1 << 20
 	sumSize = 4

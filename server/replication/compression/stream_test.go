@@ -87,7 +87,8 @@ func TestTheStreamIsCompressedOnceHoweverManyFollow(t *testing.T) {
 			for _, f := range links {
 				// A replica that comes late catches up by one frame of its own.
 				isLate := f.sent < len(log)-500
-				if f.feed(t, log, math.MaxInt); !f.inStep && !isLate {
+				f.feed(t, log, math.MaxInt)
+				if !f.inStep && !isLate {
 					t.Fatalf("effort %d: a link has made a frame of its own for write %d", effort, i)
 				}
 			}

@@ -76,8 +76,8 @@ func (w *Writer) write(parts [][]byte, frame func(n int, effort Effort) (taken i
 	}
 	n := 0
 	w.content = w.content[:0]
-	for i := 0; i < len(parts) && n < MaxContent; i++ {
-		p := parts[i][:min(len(parts[i]), MaxContent-n)]
+	for i := 0; i < len(parts) && n < mostEncoded; i++ {
+		p := parts[i][:min(len(parts[i]), mostEncoded-n)]
 		w.content, n = append(w.content, p), n+len(p)
 	}
 	defer clear(w.content)

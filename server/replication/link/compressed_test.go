@@ -58,7 +58,8 @@ func TestAHugeWriteIsCompressedWholeOverSeveralIterations(t *testing.T) {
 		feed.feed.Send()
 	}
 	sent := feed.got()
-	if uplink.sends(sent); follower.Offset() != leader.Offset() || len(sent) > 50_000 {
+	uplink.sends(sent)
+	if follower.Offset() != leader.Offset() || len(sent) > 50_000 {
 		t.Errorf("%d bytes have brought the replica to %d of %d", len(sent), follower.Offset(), leader.Offset())
 	}
 	if iterations != 5 {

@@ -21,7 +21,7 @@ import (
 var (
 	size  = flag.Int64("recovery.size", 128, "of each data set, in MiB of Lockstep's used_memory_dataset")
 	rows  = flag.String("recovery.rows", "", "measure only the data sets whose name matches, such as 'hashes|small sets'")
-	peers = flag.String("recovery.peers", "valkey92,redis812", "servers of hack/get-peer to compare with, separated by commas; may be empty")
+	peers = flag.String("recovery.peers", "valkey92,redis812", "servers of hack/get-peer, separated by commas; may be empty")
 	page  = flag.String("recovery.page", "", "replace the results in this page of the manual")
 )
 
