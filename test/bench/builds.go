@@ -33,15 +33,21 @@ var bursts = []burst{{"SET", 16, 40}, {"GET", 16, 50}, {"SET", 1, 60}, {"GET", 1
 
 // compareBuilds prints a table, and reports whether no command has become dearer than allowed, beyond doubt.
 func compareBuilds(baseline, candidate string, limit time.Duration) (ok bool, err error) {
-	modes := []string{"plain", "log", "quorum"}
+	modes := []string{"plain", "log", "quorum", "TLS"}
 	ok = true
 	fmt.Printf("CPU of the primary for a command, %d clients; ± is a 95 %% confidence interval.\n", burstClients)
+	fmt.Println("The rows for TLS are those for quorum, but their baseline is the candidate with a link in clear text.")
 	fmt.Printf("%-24s %6s %9s %18s %18s\n", "", "rounds", "baseline", "candidate", "baseline again")
 	for _, mode := range modes {
+		before, after := program{name: baseline, path: baseline, ours: true}, program{name: candidate, path: candidate, ours: true}
+		if mode == "TLS" {
+			before = after
+			before.plainLinks = true
+		}
 		base, change, noise := make([][]float64, len(bursts)), make([][]float64, len(bursts)), make([][]float64, len(bursts))
 		const leastRounds = 6
 		for round, began := 0, time.Now(); round < leastRounds || time.Since(began) < limit/time.Duration(len(modes)); round++ {
-			costs, err := buildRound(mode, []string{baseline, candidate, baseline})
+			costs, err := buildRound(mode, []program{before, after, before})
 			if err != nil {
 				return false, fmt.Errorf("%s: %w", mode, err)
 			}
@@ -53,7 +59,7 @@ func compareBuilds(baseline, candidate string, limit time.Duration) (ok bool, er
 		}
 		for i, b := range bursts {
 			growth, verdict := estimateOf(change[i]), ""
-			if growth.mean > allowedGrowth && growth.mean > growth.margin {
+			if mode != "TLS" && growth.mean > allowedGrowth && growth.mean > growth.margin {
 				ok, verdict = false, "  DEARER"
 			}
 			fmt.Printf("%-24s %6d %6.2f µs %18v %18v%s\n", fmt.Sprintf("%s, %s, depth %d", b.command, mode, b.depth),
@@ -64,10 +70,10 @@ func compareBuilds(baseline, candidate string, limit time.Duration) (ok bool, er
 }
 
 // buildRound returns microseconds of CPU for a command: by kind of burst, by program, by burst.
-func buildRound(mode string, paths []string) (costs [][][]float64, err error) {
-	servers := make([]*server, len(paths))
-	for _, i := range rand.Perm(len(paths)) {
-		s, stop, err := startIn(mode, program{name: paths[i], path: paths[i], ours: true})
+func buildRound(mode string, programs []program) (costs [][][]float64, err error) {
+	servers := make([]*server, len(programs))
+	for _, i := range rand.Perm(len(programs)) {
+		s, stop, err := startIn(mode, programs[i])
 		defer stop()
 		if err == nil {
 			err = fill(s.port, burstKeys, func(i int) []string { return []string{"SET", key(i), ten(i)} })
@@ -92,7 +98,7 @@ func startIn(mode string, p program) (primary *server, stop func(), err error) {
 	if mode != "plain" {
 		p = p.fsync("everysec")
 	}
-	if mode == "quorum" {
+	if mode == "quorum" || mode == "TLS" {
 		c, err := startCluster(p, 2, 2*time.Second) // a replica is known to have caught up after a quarter of the lease
 		if err != nil {
 			return nil, c.stop, err

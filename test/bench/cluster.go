@@ -30,6 +30,8 @@ type node struct {
 	*server
 	api *instance.Client
 	id  string
+	// endpoint is where replicas reach it.
+	endpoint instance.Endpoint
 }
 
 func (m *node) orders() testoperator.Orders { return testoperator.Orders{API: m.api} }
@@ -102,6 +104,10 @@ func (c *cluster) add(p program, operator *tls.Config) error {
 		return err
 	}
 	m := &node{server: s, api: instance.NewClient(loopback(port), operator)}
+	m.endpoint = instance.Endpoint{Host: "127.0.0.1", Port: s.tlsPort, TLS: true}
+	if p.plainLinks {
+		m.endpoint.Port, m.endpoint.TLS = s.port, false
+	}
 	c.members = append(c.members, m)
 	st, err := m.await("has loaded its data", func(st *instance.Status) bool { return st.Loading == nil })
 	if err != nil {
@@ -129,7 +135,7 @@ func (c *cluster) promote(m *node, epoch uint64) error {
 func (c *cluster) follow(m, primary *node, epoch uint64) error {
 	if _, err := m.orders().Follow(context.Background(), instance.FollowRequest{
 		Epoch: epoch, LeaseMillis: c.lease.Milliseconds(),
-		Primary: instance.Endpoint{Host: "127.0.0.1", Port: primary.tlsPort, TLS: true},
+		Primary: primary.endpoint,
 	}); err != nil {
 		return err
 	}

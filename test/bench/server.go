@@ -44,7 +44,9 @@ type program struct {
 	name string // such as "Valkey 9.1.0"
 	path string
 	ours bool
-	args []string // beside those that all get
+	// plainLinks has a cluster of ours replicate without TLS.
+	plainLinks bool
+	args       []string // beside those that all get
 	// under is a command that runs the program in its own process; nil: none does.
 	under []string
 }
