@@ -98,8 +98,8 @@ func (c *Core) TurnIsFull() bool { return c.backpressure.iterationFull }
 // Throttle turns backpressure on if this iteration has added too much to the stream, or if the replicas are too far
 // behind. The host calls Throttle after each request that may have added to the stream.
 func (c *Core) Throttle() {
-	if c.quorum.pacer.window > 0 { // writers are being paced under a loss bound
-		c.blockWritesIf(c.lossBoundBlocksWrites())
+	if c.bounded() {
+		c.throttleForBound()
 	}
 	if c.catchUp != nil && c.successorBlocksWrites() {
 		c.backpressure.successorBehind = true

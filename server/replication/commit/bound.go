@@ -18,6 +18,29 @@ import (
 // unbounded is the grace period of plain Async.
 const unbounded time.Duration = math.MaxInt64
 
+// boundPacer slows writers down under a loss bound: by the surge limit at first, and by the pacer once the replicas lag.
+type boundPacer struct {
+	pacer
+	surge surgeLimit
+}
+
+// holdsSurge reports whether writers wait for the surge limit. The pacer's window replaces that limit, because writers get a share
+// of the window however far the replicas are behind.
+func (p *boundPacer) holdsSurge(unreplicated int64, now time.Duration) bool {
+	return p.window == 0 && p.surge.isReached(unreplicated, now)
+}
+
+// holdsWriters reports whether writers have to wait for an acknowledgement.
+func (p *boundPacer) holdsWriters(unreplicated int64, now time.Duration) bool {
+	return p.isFull(unreplicated, now) || p.holdsSurge(unreplicated, now)
+}
+
+// acknowledged is pacer.advance for both limits.
+func (p *boundPacer) acknowledged(acked, unreplicated int64, lag, bound, lease, now time.Duration) {
+	p.advance(acked, unreplicated, lag, goalUnder(bound, lease), now)
+	p.surge.advance(acked, unreplicated, bound, now)
+}
+
 // bounded reports whether the operator asks for a loss bound.
 func (c *Core) bounded() bool { return c.quorum.maxLoss > 0 }
 
@@ -68,16 +91,26 @@ func (c *Core) judgeBound() {
 	if c.Stuck() && !q.overdue {
 		c.acceptWritesAgain()
 	}
-	c.blockWritesIf(c.lossBoundBlocksWrites())
+	c.throttleForBound()
 }
 
-// lossBoundBlocksWrites reports whether new writes have to wait, because the primary is overdue or the pacer's window
-// is full. A write that would be refused anyway does not wait for its error.
+// throttleForBound blocks new writes if the loss bound requires that.
+func (c *Core) throttleForBound() {
+	if c.backpressure.replicasBehind || !c.lossBoundBlocksWrites() {
+		return
+	}
+	c.blockWritesIf(true)
+	// Replicas acknowledge only every 25 ms unless they are asked, and a burst on a fast link should wait only for round trips.
+	c.sessions.wantAcks = c.sessions.wantAcks || c.quorum.pacer.holdsSurge(c.unreplicated(), c.host.Now())
+}
+
+// lossBoundBlocksWrites reports whether new writes have to wait, because the primary is overdue or too far ahead of
+// its replicas. A write that would be refused anyway does not wait for its error.
 func (c *Core) lossBoundBlocksWrites() bool {
 	if !c.machine.ActingPrimary() || c.Refuses() {
 		return false
 	}
-	return c.quorum.overdue || c.quorum.pacer.isFull(c.unreplicated(), c.host.Now())
+	return c.quorum.overdue || c.quorum.pacer.holdsWriters(c.unreplicated(), c.host.Now())
 }
 
 // unreplicated returns how many bytes, up to the last write, too few replicas have acknowledged.
@@ -86,8 +119,8 @@ func (c *Core) unreplicated() int64 { return int64(max(0, c.lastWrite()-c.quorum
 // pace updates the pacer after the quorum has acknowledged acked more bytes.
 func (c *Core) pace(acked int64, now time.Duration) {
 	p := &c.quorum.pacer
-	p.advance(acked, c.unreplicated(), c.lag.times.ageBeyond(c.quorum.held, now), goalUnder(c.quorum.maxLoss, c.node.Lease()), now)
-	c.wakeAfterPatience(p, &c.quorum.pacerTimer, now)
+	p.acknowledged(acked, c.unreplicated(), c.lag.times.ageBeyond(c.quorum.held, now), c.quorum.maxLoss, c.node.Lease(), now)
+	c.wakeAfterPatience(&p.pacer, &c.quorum.pacerTimer, now)
 }
 
 // wakeAfterPatience sets an empty timer that wakes the event loop, so that paced writers resume if the replicas stop

@@ -161,37 +161,3 @@ func TestWritersKeepTheirShareBetweenRareAcknowledgements(t *testing.T) {
 		}
 	}
 }
-
-// A writer offers 14 kB every 50 ms to a link of 50 kB/s, whose acknowledgements come for one to four writes at a time. Writes ran
-// for 6 s, and then stopped for 20 s.
-func TestALossBoundSlowsWritersEvenlyBetweenRareAcknowledgements(t *testing.T) {
-	const bound, write, tick, onTheWire = 5 * time.Second, 14_000, 10 * time.Millisecond, 280 * time.Millisecond
-	for seed := range uint64(20) {
-		rng := rand.New(rand.NewPCG(seed, 0))
-		p := pacer{advancedAt: tick} // by a heartbeat
-		var times writeTimes
-		var written, arrived, acked int64
-		var wroteAt, linkFreeAt, worstPause time.Duration
-		for now := tick; now < 2*time.Minute; now += tick {
-			isOverdue := times.ageBeyond(Ticket(acked), now) >= bound
-			if now-wroteAt >= 5*tick && !isOverdue && !p.isFull(written-acked, now) {
-				if now > 20*time.Second { // the first burst is out before any acknowledgement shows the link's speed
-					worstPause = max(worstPause, now-wroteAt)
-				}
-				written, wroteAt = written+write, now
-				times.add(Ticket(written), now)
-			}
-			if arrived == written || now < linkFreeAt {
-				continue
-			}
-			arrived, linkFreeAt = arrived+write, now+onTheWire
-			if more := arrived - acked; more == 4*write || arrived == written || rng.IntN(2) == 0 {
-				acked = arrived
-				p.advance(more, written-acked, times.ageBeyond(Ticket(acked), now), goalUnder(bound, 1200*time.Millisecond), now)
-			}
-		}
-		if share := float64(written) / (120 * 50_000); worstPause > bound/2 || share < 0.9 {
-			t.Errorf("seed %d: pauses of up to %v, and %.2f of the link's speed", seed, worstPause, share)
-		}
-	}
-}

@@ -57,7 +57,7 @@
 //	session.go     what a client waits for. ready.go: which replies may leave
 //	lease.go, quorum.go   the first two conditions for a reply
 //	alone.go       a primary that waits for its own disk, for want of replicas
-//	bound.go       quorum with a grace period. pacer.go: slowing writers down before the period ends
+//	bound.go       quorum with a grace period. pacer.go, surge.go: slowing writers down before the period ends
 //	lag.go         how far the replicas are behind. write_times.go: when writes were made
 //	log.go         the AOF's states and its queue. log_progress.go: the third condition for a reply
 //	log_base.go    AOF rewrites. log_claim.go: what the next process may expect of the AOF

@@ -33,9 +33,11 @@ type lagGoal struct {
 func goalUnder(bound, lease time.Duration) lagGoal {
 	return lagGoal{
 		begin: bound / 10, target: max(bound/10, min(bound/4, lease*2/3)), least: leastWindow, share: 0.5,
-		longestGap: min(bound/2, longestBoundedGap), unevenness: 4,
+		longestGap: longestGapUnder(bound), unevenness: 4,
 	}
 }
+
+func longestGapUnder(bound time.Duration) time.Duration { return min(bound/2, longestBoundedGap) }
 
 const (
 	// pacerPatience is how long paced writers wait for an acknowledgement that is due. It covers a TCP retransmission.

@@ -19,7 +19,7 @@ type quorum struct {
 	maxLoss    time.Duration // the grace period of a loss bound; 0 if there is none
 	enforced   time.Duration // the grace period in force, which is longer than maxLoss while that is phased in
 	overdue    bool          // an unsafe write was as old as enforced at the last judgeBound
-	pacer      pacer         // slows writers down under a loss bound
+	pacer      boundPacer    // slows writers down under a loss bound
 	pacerTimer link.Timer    // wakes the event loop when pacerPatience has passed
 
 	// timeoutFrom is when the quorum timeout (see quorumPatience) last started: when held or arrived grew, when the first

@@ -124,6 +124,11 @@ func TestStories(t *testing.T) {
 			"3s write reply=advance",
 		"replicas are stale from the bound on": "cluster bound write reply=release 1999ms stale=false 1ms stale=true",
 
+		"a surge waits for an acknowledgement": "cluster bound write reply=release ack reply=none bulk surging=false " +
+			"bulk surging=true reply=none ack relieve surging=false bulk bulk surging=false",
+		"but not for replicas that stand still": "cluster bound write reply=release ack bulk bulk reply=none 999ms relieve surging=true " +
+			"1ms relieve surging=false",
+
 		"a lasting hold is reported": "cluster bound write reply=release 2s reply=none 1s tick held=false culprit=false " +
 			"1s tick held=true culprit=true waited=2s",
 		"and outlasts a short rest": "cluster bound write reply=release 2s reply=none 1s tick 1s tick ack relieve " +
