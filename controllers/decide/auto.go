@@ -111,18 +111,13 @@ func (uk upkeep) canAcknowledge(m Member) bool {
 	return primaryIsNew || hearsPrimary
 }
 
-// feedOf returns what the primary says of a replica's link; nil if there is none. A replica that has reconnected counts by its new link.
-func (uk upkeep) feedOf(m Member) (feed *instance.Replica) {
-	id, replicas := lastReported(uk.status, m.Name).InstanceID, uk.primary.View.Status.Replicas
+// feedOf returns what the primary says of a replica's link; nil if there is none.
+func (uk upkeep) feedOf(m Member) *instance.Replica {
+	id := lastReported(uk.status, m.Name).InstanceID
 	if st := m.View.Status; st != nil {
 		id = st.InstanceID
 	}
-	for i, r := range replicas {
-		if id != "" && r.InstanceID == id {
-			feed = &replicas[i]
-		}
-	}
-	return feed
+	return linkIn(uk.primary.View.Status, id)
 }
 
 // isLeftBehind reports whether a replica lacks old writes that have been acknowledged without it. A slow replica for which writes have

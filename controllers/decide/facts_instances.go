@@ -100,6 +100,7 @@ func (fs facts) linked(m Member) bool {
 }
 
 // primaryHears reports whether a replica still acknowledges. Writes may depend on such a replica although the operator cannot reach it.
+// Unlike in linkIn, an old link counts too, because a new one may not have acknowledged anything yet.
 func (fs facts) primaryHears(m Member) bool {
 	primary := fs.primary.View.Status
 	return m.View.Status != nil && primary != nil && slices.ContainsFunc(primary.Replicas, func(r instance.Replica) bool {
@@ -189,3 +190,17 @@ func (fs facts) intent(m Member) lifecycle.Intent { return fs.life.Intent(m.Name
 
 // mustStop reports whether an instance is to have no pod for now.
 func (fs facts) mustStop(m Member) bool { return fs.intent(m) == lifecycle.Stop }
+
+// linkIn returns what a primary says of the link of the replica with an instance ID; nil if the primary says nothing, or is nil. A
+// replica that has reconnected may be listed twice, and counts by its new link, which comes last.
+func linkIn(primary *instance.Status, id string) *instance.Replica {
+	if primary == nil || id == "" {
+		return nil
+	}
+	for i := range slices.Backward(primary.Replicas) {
+		if link := &primary.Replicas[i]; link.InstanceID == id {
+			return link
+		}
+	}
+	return nil
+}

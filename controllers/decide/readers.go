@@ -84,14 +84,12 @@ func (fs facts) staleReplicas() (names []string) {
 
 // Lag is the age of the oldest write that a replica lacks, as the primary has last reported it; 0 if it has not. Either status
 // may be nil.
-func Lag(replica, primary *instance.Status) (lag time.Duration) {
-	if primary == nil || replica == nil {
+func Lag(replica, primary *instance.Status) time.Duration {
+	if replica == nil {
 		return 0
 	}
-	for _, link := range primary.Replicas { // oldest first, so a replica that has reconnected counts by its new link
-		if link.InstanceID == replica.InstanceID {
-			lag = time.Duration(link.LagMillis) * time.Millisecond
-		}
+	if link := linkIn(primary, replica.InstanceID); link != nil {
+		return time.Duration(link.LagMillis) * time.Millisecond
 	}
-	return lag
+	return 0
 }

@@ -81,10 +81,8 @@ func (rp report) awaitedReplicas() (names []string) {
 		if st := m.View.Status; st != nil {
 			link.InstanceID = st.InstanceID
 		}
-		for _, r := range primary.Replicas { // oldest first, so a replica that has reconnected counts by its new link
-			if r.InstanceID == link.InstanceID {
-				link = r
-			}
+		if listed := linkIn(primary, link.InstanceID); listed != nil {
+			link = *listed
 		}
 		unknown := link.InstanceID == "" && primary.Pacing.Successor == ""
 		if unknown || primary.HoldsWritersFor(link) {
