@@ -137,23 +137,15 @@ func (rd redundancy) lagTime(m Member) time.Duration {
 	return instance.StaleAfter
 }
 
-// Evictions is what the cluster's disruption budget has to allow.
-type Evictions struct {
-	// Blocked is status.evictionsBlocked. Without it, any one instance may go.
-	Blocked bool
-	// Except names the instance that may go although evictions are blocked; empty when there is none.
-	Except string
-}
-
 // AllowedEvictions translates the rule of redundancy into a budget. A budget only counts ready pods, so it is closed unless every
 // instance could go. Of the instances that can be spared one is left out of a closed budget, first those that a drain may wait for.
-func AllowedEvictions(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) Evictions {
+func AllowedEvictions(c *v1alpha1.LockstepCluster, obs Observation, now time.Time) desired.Evictions {
 	return redundancyOf(newFacts(c, obs, now)).evictions()
 }
 
-func (rd redundancy) evictions() Evictions {
+func (rd redundancy) evictions() desired.Evictions {
 	if rd.size() == 1 || !slices.ContainsFunc(rd.obs.Members, hasLivePod) {
-		return Evictions{}
+		return desired.Evictions{}
 	}
 	var blocked bool
 	var first Member
@@ -168,13 +160,25 @@ func (rd redundancy) evictions() Evictions {
 			mayBeDrained = append(mayBeDrained, m.Name)
 		}
 	}
+	allowed := desired.Evictions{Surplus: rd.surplus()}
 	switch {
 	case !blocked:
-		return Evictions{}
 	case len(mayBeDrained) > 0:
-		return Evictions{Blocked: true, Except: whoseTurn(mayBeDrained, rd.now)}
+		allowed.Blocked, allowed.Except = true, whoseTurn(mayBeDrained, rd.now)
+	default:
+		allowed.Blocked, allowed.Except = true, first.Name
 	}
-	return Evictions{Blocked: true, Except: first.Name}
+	return allowed
+}
+
+// surplus is desired.Evictions.Surplus. A scale-down takes the votes away at once, but deletes the pods one at a time.
+func (rd redundancy) surplus() int32 {
+	var wanted, all int
+	for _, m := range rd.obs.Members {
+		wanted += oneIf(m.Wanted)
+		all += oneIf(counts(m) || hasLivePod(m))
+	}
+	return int32(max(0, all-max(wanted, len(rd.status.Voters))))
 }
 
 const (

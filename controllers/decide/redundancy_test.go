@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 type poolChange = func(*v1alpha1.LockstepCluster, *Observation)
@@ -80,31 +82,36 @@ func asAPair(c *v1alpha1.LockstepCluster, o *Observation) {
 
 func wasBlocked(c *v1alpha1.LockstepCluster, _ *Observation) { c.Status.EvictionsBlocked = true }
 
+func closedExcept(name string) desired.Evictions {
+	return desired.Evictions{Blocked: true, Except: name}
+}
+
 func TestAPodMayGoIfTheOthersCanHoldAllWrites(t *testing.T) {
 	const s = time.Second
+	var open desired.Evictions
 	for _, tt := range []struct {
 		name    string
 		changes []poolChange
 		spare   string // the ordinals
-		want    Evictions
+		want    desired.Evictions
 	}{
-		{"a sound cluster", nil, "123", Evictions{}},
-		{"a short lag", []poolChange{lagsOf(3*s/2, 3*s/2)}, "123", Evictions{}},
-		{"which keeps a block", []poolChange{lagsOf(s, s), wasBlocked}, "23", Evictions{true, "demo-2"}},
-		{"until it has halved", []poolChange{lagsOf(s/2, s/2), wasBlocked}, "123", Evictions{}},
-		{"a lagging primary beside a cordoned replica", []poolChange{lagsOf(9*s, 5*s), cordons(3)}, "23", Evictions{true, "demo-3"}},
-		{"one slow link", []poolChange{lagsOf(0, 9*s), underALossBound}, "3", Evictions{true, "demo-3"}},
-		{"whoever is cordoned", []poolChange{lagsOf(0, 9*s), underALossBound, cordons(1, 2)}, "3", Evictions{true, "demo-3"}},
-		{"a replica that has returned far behind", []poolChange{lagsOf(2*s, 9*s), underALossBound}, "3", Evictions{true, "demo-3"}},
-		{"links that are equally slow", []poolChange{lagsOf(2*s, 5*s/2), underALossBound, cordons(2)}, "23", Evictions{true, "demo-2"}},
-		{"half a second in mode Quorum", []poolChange{lagsOf(0, s/2), inModeQuorum}, "3", Evictions{true, "demo-3"}},
-		{"a dead node that counts as ready", []poolChange{thirdIsDead, inModeQuorum, cordons(1)}, "3", Evictions{true, "demo-3"}},
-		{"a cordoned replica that is down", []poolChange{thirdIsDead, cordons(3)}, "3", Evictions{true, "demo-3"}},
+		{"a sound cluster", nil, "123", open},
+		{"a short lag", []poolChange{lagsOf(3*s/2, 3*s/2)}, "123", open},
+		{"which keeps a block", []poolChange{lagsOf(s, s), wasBlocked}, "23", closedExcept("demo-2")},
+		{"until it has halved", []poolChange{lagsOf(s/2, s/2), wasBlocked}, "123", open},
+		{"a lagging primary beside a cordoned replica", []poolChange{lagsOf(9*s, 5*s), cordons(3)}, "23", closedExcept("demo-3")},
+		{"one slow link", []poolChange{lagsOf(0, 9*s), underALossBound}, "3", closedExcept("demo-3")},
+		{"whoever is cordoned", []poolChange{lagsOf(0, 9*s), underALossBound, cordons(1, 2)}, "3", closedExcept("demo-3")},
+		{"a replica that has returned far behind", []poolChange{lagsOf(2*s, 9*s), underALossBound}, "3", closedExcept("demo-3")},
+		{"links that are equally slow", []poolChange{lagsOf(2*s, 5*s/2), underALossBound, cordons(2)}, "23", closedExcept("demo-2")},
+		{"half a second in mode Quorum", []poolChange{lagsOf(0, s/2), inModeQuorum}, "3", closedExcept("demo-3")},
+		{"a dead node that counts as ready", []poolChange{thirdIsDead, inModeQuorum, cordons(1)}, "3", closedExcept("demo-3")},
+		{"a cordoned replica that is down", []poolChange{thirdIsDead, cordons(3)}, "3", closedExcept("demo-3")},
 		{"the only replica that keeps up, unheard",
-			[]poolChange{lagsOf(9*s, 0), thirdIsHidden, inModeQuorum}, "", Evictions{Blocked: true}},
-		{"a replica without a node", []poolChange{thirdIsPending}, "3", Evictions{Blocked: true}},
-		{"a pair, although its writes will stop", []poolChange{asAPair, inModeQuorum}, "12", Evictions{}},
-		{"but not the primary of a pair that lags", []poolChange{lagsOf(5*s, 0), asAPair}, "2", Evictions{true, "demo-2"}},
+			[]poolChange{lagsOf(9*s, 0), thirdIsHidden, inModeQuorum}, "", closedExcept("")},
+		{"a replica without a node", []poolChange{thirdIsPending}, "3", closedExcept("")},
+		{"a pair, although its writes will stop", []poolChange{asAPair, inModeQuorum}, "12", open},
+		{"but not the primary of a pair that lags", []poolChange{lagsOf(5*s, 0), asAPair}, "2", closedExcept("demo-2")},
 	} {
 		c, o := poolCluster(tt.changes...)
 		rd, spare := redundancyOf(newFacts(c, o, testNow)), ""
@@ -145,8 +152,28 @@ func TestTwoOfFiveInstancesCanLeaveANode(t *testing.T) {
 	fourth := o.Members[2]
 	fourth.Name, fourth.Ordinal = "demo-4", 4
 	o.Members = append(o.Members, fourth, Member{Name: "demo-5", Ordinal: 5, Wanted: true, Voter: true, Pod: Pod{State: PodPending}})
-	if got := AllowedEvictions(c, o, testNow); got != (Evictions{true, "demo-2"}) {
+	if got := AllowedEvictions(c, o, testNow); got != closedExcept("demo-2") {
 		t.Errorf("the budget is %+v, want one that lets demo-2 go", got)
+	}
+}
+
+// Kubernetes counted the pods that a scale-down had yet to delete, so they opened a closed budget, and widened an open one.
+func TestPodsThatAreScaledAwayAllowNoFurtherEviction(t *testing.T) {
+	for name, tt := range map[string]struct {
+		lag   time.Duration
+		mayGo int
+	}{"a sound cluster": {0, 1}, "replicas that lag": {9 * time.Second, 0}} {
+		c, o := poolCluster(lagsOf(tt.lag, tt.lag))
+		for ordinal := 4; ordinal <= 5; ordinal++ {
+			surplus := o.Members[2]
+			surplus.Name, surplus.Ordinal, surplus.Wanted, surplus.Voter = fmt.Sprint("demo-", ordinal), ordinal, false, false
+			o.Members = append(o.Members, surplus)
+		}
+		allowed := AllowedEvictions(c, o, testNow)
+		healthy := len(o.Members) - oneIf(allowed.Except != "")
+		if mayGo := max(0, healthy-allowed.Budget(c).Spec.MinAvailable.IntValue()); mayGo != tt.mayGo {
+			t.Errorf("%s: the budget %+v lets %d of its pods go, want %d", name, allowed, mayGo, tt.mayGo)
+		}
 	}
 }
 
@@ -292,7 +319,7 @@ func TestWithoutAPrimaryOnlyAnInstanceOfNoUseCanBeDrained(t *testing.T) {
 	} {
 		s := settingWith(tt.change)
 		s.Members[2].Pod.NodeCordoned = true
-		if got, want := AllowedEvictions(s.LockstepCluster, s.Observation, testNow), (Evictions{true, tt.except}); got != want {
+		if got, want := AllowedEvictions(s.LockstepCluster, s.Observation, testNow), closedExcept(tt.except); got != want {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
 	"github.com/lockstep-db/lockstep/controllers/decide"
-	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // The primary is to move while all replicas lag, twice in a row. No acknowledged write is lost, and the move ends as soon as a
@@ -35,9 +34,7 @@ func (w *world) mayEvict(goes *server) bool {
 	if !isSelected(goes) || goes.deleting || goes.podFacts(w.api.cluster).State == decide.PodPending {
 		return true
 	}
-	judged := *w.api.cluster
-	judged.Status.EvictionsBlocked = w.budget.Blocked
-	budget, healthy := desired.DisruptionBudget(&judged).Spec, 0
+	budget, healthy := w.budget.Budget(w.api.cluster).Spec, 0
 	for _, s := range w.servers {
 		if isSelected(s) && !s.deleting && s.podIsReady() {
 			healthy++

@@ -142,6 +142,29 @@ func drainOfUnreadyPods(seed uint64) *world {
 	return w
 }
 
+// drainInScaleDown scales five instances to two, while the replica that stays is dead. The pods that have lost their votes are still
+// ready, and must not make up for that replica in the budget.
+func drainInScaleDown(seed uint64) *world {
+	w := newWorld(seed, mutation{outage: true, drains: true})
+	defer w.end()
+	w.smooth = true
+	w.api.scale(5)
+	w.mustSoon("begin", w.isWhole)
+	w.api.scale(2)
+	hasSurplus := false
+	for deadline := w.now + 30*time.Second; w.now < deadline && w.broken == ""; w.run(w.now + 50*time.Millisecond) {
+		primary := w.clients.primary
+		if !hasSurplus && len(w.api.cluster.Status.Voters) == 2 && slices.Contains(w.wanted(), primary) {
+			hasSurplus = true
+			w.loseNode(w.someReplica(), time.Minute)
+		}
+		if hasSurplus && w.budget.Blocked && w.budget.Except != primary.name && w.mayEvict(primary) {
+			w.fail("G9: the closed budget %+v lets the primary %s go", w.budget, primary.name)
+		}
+	}
+	return w
+}
+
 // spotNotice dooms the nodes of the primary and of one replica, and nothing evicts their pods.
 func spotNotice(seed uint64) *world {
 	w := newPoolWorld(seed)
@@ -212,6 +235,7 @@ func TestANodePoolsChangesCostNoWrite(t *testing.T) {
 	t.Run("cordon", func(t *testing.T) { playSeeds(t, max(3, *drainSeeds/3), drainBesideCordon) })
 	for name, story := range map[string]func(uint64) *world{
 		"spot": spotNotice, "shared": sharedNode, "ephemeral": deletedWithoutVolume, "unready": drainOfUnreadyPods,
+		"scale-down": drainInScaleDown,
 	} {
 		t.Run(name, func(t *testing.T) { playSeeds(t, max(1, *drainSeeds/3), story) })
 	}

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/lockstep-db/lockstep/controllers/decide"
+	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 	"github.com/lockstep-db/lockstep/server/process/config"
 )
 
@@ -41,7 +41,7 @@ type world struct {
 	times     writeTimes
 	acks      acknowledgements
 	// unschedulable are the instances whose next pod finds no node.
-	budget        decide.Evictions
+	budget        desired.Evictions
 	vacancy       vacancy
 	nodeOf        map[*server]string // of those that share a node
 	unschedulable map[*server]bool

@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -16,38 +15,23 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
 // WithBudget returns the objects with a disruption budget that allows these evictions. The budget does not wait for the status,
 // whose write may take seconds.
-func (o *Objects) WithBudget(c *v1alpha1.LockstepCluster, allowed decide.Evictions) []client.Object {
-	if allowed == (decide.Evictions{Blocked: c.Status.EvictionsBlocked}) {
+func (o *Objects) WithBudget(c *v1alpha1.LockstepCluster, allowed desired.Evictions) []client.Object {
+	if allowed == (desired.Evictions{Blocked: c.Status.EvictionsBlocked}) {
 		return o.All
 	}
 	all := slices.Clone(o.All)
-	all[slices.IndexFunc(all, isBudget)] = budget(c, allowed)
+	all[slices.IndexFunc(all, isBudget)] = allowed.Budget(c)
 	return all
 }
 
 func isBudget(object client.Object) bool {
 	_, is := object.(*policyv1.PodDisruptionBudget)
 	return is
-}
-
-// budget leaves the one pod that may go out of the selector. A second budget for that pod is not possible: the two would not
-// change at the same moment, and the API server answers with an error for a pod that two budgets select.
-func budget(c *v1alpha1.LockstepCluster, allowed decide.Evictions) *policyv1.PodDisruptionBudget {
-	judged := *c
-	judged.Status.EvictionsBlocked = allowed.Blocked
-	pdb := desired.DisruptionBudget(&judged)
-	if allowed.Except != "" {
-		pdb.Spec.Selector.MatchExpressions = []metav1.LabelSelectorRequirement{
-			{Key: v1alpha1.LabelInstance, Operator: metav1.LabelSelectorOpNotIn, Values: []string{allowed.Except}},
-		}
-	}
-	return pdb
 }
 
 // CordonChanges lets those updates of a node pass that may change NodeCordoned.

@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
-	"github.com/lockstep-db/lockstep/controllers/decide"
 	"github.com/lockstep-db/lockstep/controllers/objects/desired"
 )
 
@@ -43,7 +42,7 @@ func TestTheBudgetFollowsTheDecisionBeforeTheStatusDoes(t *testing.T) {
 		c.Spec.Instances, c.Status.EvictionsBlocked = 3, statusBlocks
 		cached := &Objects{All: []client.Object{desired.ServiceAccount(c), desired.DisruptionBudget(c)}}
 		before := evictable(t, c, cached.All)
-		for allowed, want := range map[decide.Evictions][]string{
+		for allowed, want := range map[desired.Evictions][]string{
 			{}:                                threeInstances,
 			{Blocked: true}:                   nil,
 			{Blocked: true, Except: "demo-2"}: {"demo-2"},
