@@ -100,8 +100,7 @@ func (s *Server) leaveCluster(save bool) error {
 		return s.exitUnlessUnsaved(nil)
 	}
 	st.step, st.deadline = stopSaves, 0
-	s.saver.SetFinal(true)
-	if err := s.saver.Start(func(err error) { s.savedLast(st, err) }); err != nil {
+	if err := s.saver.StartFinal(func(err error) { s.savedLast(st, err) }); err != nil {
 		return s.exitUnlessUnsaved(err)
 	}
 	return nil

@@ -98,6 +98,10 @@ func (o shutdownOptions) endsWait(step stopStep) bool {
 	return o.now || o.signal != ""
 }
 
+func (o shutdownOptions) wantsSnapshot(byDefault bool) bool {
+	return o.save || (!o.noSave && byDefault)
+}
+
 // awaitReplicas holds back writes until the replicas have everything, and then finishes.
 func (s *Server) awaitReplicas() error {
 	st := s.stopping
@@ -124,12 +128,7 @@ func (s *Server) shutdownCron() {
 	now := s.clock.Elapsed()
 	st.standstill.observe(s.repl.Replicas(), s.repl.Behind(), now)
 	// Nobody is here to take an error: cancelShutdown has told those who wait.
-	if hasVolume := s.managed.lastCopyFor == 0; hasVolume && st.mustFreeVolume(now) {
-		s.proxy.Stop()
-		if !s.proxy.Active() || !st.mayAwaitProxy(now) {
-			s.log.Noticef("Waiting no longer: the node may be shutting down, and has to unmount the volume first.")
-			_ = s.finishShutdown()
-		}
+	if hasVolume := s.managed.lastCopyFor == 0; st.hurries && hasVolume && s.hurry(now) {
 		return
 	}
 	switch st.step {
@@ -183,9 +182,13 @@ func (s *Server) finishShutdown() error {
 		s.log.Noticef("Writing the append-only file before exiting, because it does not have all data yet.")
 		return nil
 	}
-	s.logReplicas()
-	s.saver.Abort()
-	save := (st.save || (!st.noSave && s.dataFile.SavesByItself())) && !s.loader.Loading()
+	if !s.isReplica() {
+		logReplicas(s.log.Noticef, s.repl.Replicas(), s.repl.Offset())
+	}
+	save := st.wantsSnapshot(s.dataFile.SavesByItself()) && !s.loader.Loading()
+	if !save || !s.saver.SavesEarly() {
+		s.saver.Abort()
+	}
 	if err := s.saveRefusal(); save && err != nil {
 		s.log.Warningf("Not saving before exiting: %v", err)
 		save = false // waiting would not complete the data set
@@ -219,31 +222,13 @@ func (s *Server) exitUnlessUnsaved(err error) error {
 	return nil
 }
 
-// logReplicas logs which replicas have everything at the end.
-func (s *Server) logReplicas() {
-	all := s.repl.Replicas()
-	if s.isReplica() || len(all) == 0 {
-		return
-	}
-	synced := 0
-	for _, f := range all {
-		p := f.Progress()
-		if p.Holds(s.repl.Offset()) {
-			synced++
-			continue
-		}
-		s.log.Noticef("Lagging replica %s does not have everything: %d of %d", f, p.Confirmed, s.repl.Offset())
-	}
-	s.log.Noticef("%d of %d replicas are in sync when shutting down.", synced, len(all))
-}
-
 // cancelShutdown returns to normal service, and answers the clients whose SHUTDOWN has failed with that.
 func (s *Server) cancelShutdown() {
 	waiters := s.stopping.waiters
 	s.pause.End(pause.ForShutdown)
 	s.stopping = nil
 	s.core.SetStopping(false)
-	s.saver.SetFinal(false)
+	s.saver.CancelFinal()
 	s.statusChanged()
 	for _, c := range waiters {
 		if c.blocked != nil {

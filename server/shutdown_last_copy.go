@@ -32,7 +32,7 @@ func (s *Server) guardLastCopy() bool {
 	case m.lastCopyFor > 0:
 		lasts = max(m.lastCopyFor-exitMargin, time.Nanosecond)
 	case st.hurries && !repliesAwaitReplicas:
-		lasts = 2 * s.shutdownTimeout() // as long as both waits of any other primary; mustFreeVolume may come first
+		lasts = 2 * s.shutdownTimeout() // as long as both waits of any other primary; hurriedWait may end first
 	}
 	next := notLastCopy
 	if lasts > 0 {

@@ -68,3 +68,20 @@ func (s *Server) replicasMayCatchUp() bool {
 	inVain := st.standstill.hasLasted(limit, now) || st.headway.isTooLittle(s.repl.Replicas(), s.repl.Offset(), limit, now)
 	return s.repl.Behind() && !inVain
 }
+
+// logReplicas logs which replicas have everything at the end.
+func logReplicas(noticef func(format string, args ...any), all []*link.Feed, end int64) {
+	if len(all) == 0 {
+		return
+	}
+	synced := 0
+	for _, f := range all {
+		p := f.Progress()
+		if p.Holds(end) {
+			synced++
+			continue
+		}
+		noticef("Lagging replica %s does not have everything: %d of %d", f, p.Confirmed, end)
+	}
+	noticef("%d of %d replicas are in sync when shutting down.", synced, len(all))
+}

@@ -1,13 +1,18 @@
 package managed
 
 import (
+	"errors"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/lockstep-db/lockstep/api/instance"
+	"github.com/lockstep-db/lockstep/server/servertest"
 	"github.com/lockstep-db/lockstep/test/rig/proxy"
 )
 
@@ -91,4 +96,77 @@ func TestAtANodesShutdownLateClientsDoNotKeepAVolumeMounted(t *testing.T) {
 	exits.Wait()
 	<-written.ended
 	deleted.Client(t).Must("PONG", "PING")
+}
+
+// holdSnapshots keeps a server's snapshots from being written until release is called, by a pipe in the place of the data file.
+func (m *member) holdSnapshots() (release func()) {
+	m.t.Helper()
+	path := filepath.Join(m.Dir, "dump.rdb")
+	pipe, aside := path+".pipe", path+".aside"
+	hadFile := os.Rename(path, aside) == nil
+	if err := errors.Join(syscall.Mkfifo(pipe, 0o600), os.Link(pipe, path)); err != nil {
+		m.t.Fatal(err)
+	}
+	return func() {
+		err := os.Remove(path)
+		if hadFile {
+			err = errors.Join(err, os.Rename(aside, path))
+		}
+		if err != nil {
+			m.t.Error(err)
+		}
+		if writer, err := os.OpenFile(pipe, os.O_RDWR, 0); err != nil || writer.Close() != nil {
+			m.t.Errorf("open the pipe: %v", err)
+		}
+	}
+}
+
+func (m *member) awaitLog(text string) {
+	m.t.Helper()
+	for deadline := time.Now().Add(servertest.Deadline); !strings.Contains(m.Log(), text); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			m.t.Fatalf("the log lacks %q:\n%s", text, m.Log())
+		}
+	}
+}
+
+// withLastCopy is a primary without an AOF whose replica is gone, and lacks a write.
+func withLastCopy(t *testing.T) *member {
+	t.Helper()
+	primary, replica := leavingPair(t, newCluster(t, longLease))
+	replica.Kill()
+	primary.Client(t).Must("OK", "SET", "key", "only here")
+	return primary
+}
+
+// Without an AOF the snapshot began only after all waits, and the server was killed with its volume mounted and its data unsaved.
+func TestAtANodesShutdownOnlyALastCopyIsSavedBeyondTheUnmount(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, longLease)
+	primary, replica := c.startProcess("demo-1"), c.startProcess("demo-2", patient...)
+	t.Cleanup(primary.Kill)
+	primary.promote(1, 2)
+	replica.followSlowly(1, primary, instance.LongestRoutingDelay)
+	replica.connected()
+	saved, unsaved := withLastCopy(t), withLastCopy(t)
+	releaseReplica, releaseUnsaved := replica.holdSnapshots(), unsaved.holdSnapshots()
+
+	signalled := time.Now()
+	for _, m := range []*member{unsaved, saved, replica} {
+		m.Signal(t, syscall.SIGTERM)
+	}
+	saved.awaitLog("DB saved on disk")
+	releaseSaved := saved.holdSnapshots() // the final one
+	for m, release := range map[*member]func(){replica: releaseReplica, saved: releaseSaved} {
+		m.awaitLog("Exiting without the final snapshot")
+		release()
+		m.mustExitInTime(signalled)
+	}
+	releaseUnsaved()
+	unsaved.awaitEnd()
+	for _, m := range []*member{saved, unsaved} {
+		back := newCluster(t, longLease).startProcess("demo-1", "--dir", m.Dir)
+		back.promote(2, 1)
+		back.Client(t).Must("only here", "GET", "key")
+	}
 }

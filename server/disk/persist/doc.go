@@ -6,7 +6,7 @@
 //
 //	host.go        what the package sees of the server
 //	data_file.go   DataFile: the right to write dir/dbfilename
-//	saver.go       Saver: the snapshot under way. schedule.go: when the data file is saved
+//	saver.go       Saver: the snapshot under way. schedule.go: when the data file is saved. final.go: before the exit
 //	replicas.go    snapshots for replicas. backlog.go: writes wait while too much of a snapshot waits for the disk
 //	loader.go      Loader: the load under way, and a start from the data file
 //	load_aof.go    a start from the AOF. reload.go: DEBUG RELOAD

@@ -26,6 +26,7 @@ type Saver struct {
 
 	snapshot *runningSnapshot // nil: none is being made
 	point    savePoint
+	early    earlySave
 	backlog  snapshotQueue
 }
 

@@ -186,10 +186,7 @@ func (s *Saver) Failed() bool { return s.point.failed }
 // Failure is why the last save has failed, or nil.
 func (s *Saver) Failure() error { return s.point.why }
 
-// SetFinal records whether the snapshot before the exit is being written.
-func (s *Saver) SetFinal(on bool) { s.point.final.Store(on) }
-
-// Final returns what SetFinal has recorded. Any goroutine may call it.
+// Final reports whether the snapshot before the exit is being written. Any goroutine may call it.
 func (s *Saver) Final() bool { return s.point.final.Load() }
 
 // SaveStats is what INFO shows about saves of the data file.
