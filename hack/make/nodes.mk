@@ -3,12 +3,12 @@
 FAULTS_FOR ?= 10m
 SOAK ?= 10m
 # How the names of the tests begin.
-NODE_TESTS = Backup|Leftovers|Plugin|Serializability|Shards|Sizing|NothingMovesOnABusyMachine
+NODE_TESTS = Backup|Leftovers|Plugin|Serializability|Shards|Sizing|Standby|NothingMovesOnABusyMachine
 WITH_PLUGIN_AND_STORE = hack/get-tool weed >/dev/null && go build -o dist/plugin/ ./cmd/kubectl-lockstep && LOCKSTEP_PLUGIN_DIR=$(CURDIR)/dist/plugin
 
 ##@ Long runs that need root
 .PHONY: test-nodes
-test-nodes: peer-redis70 ## Backups, leftovers, the plugin, serializability, shards, sizing (12 GiB of memory) and a soak, on one Kubernetes. ONLY=Backup chooses tests by the start of their names
+test-nodes: peer-redis70 ## Backups, leftovers, the plugin, serializability, shards, sizing (12 GiB of memory), a standby and a soak, on one Kubernetes. ONLY=Backup chooses tests by the start of their names
 	mkdir -p dist/node-clients
 	cp test/clients/node/package*.json test/clients/node/waiting.mjs dist/node-clients
 	npm install --prefix dist/node-clients --ignore-scripts --no-audit --no-fund

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"sync"
 	"syscall"
 	"time"
@@ -93,9 +94,7 @@ func (e *episode) upgradePool(cordonAll bool) {
 	for _, node := range nodes {
 		goesOn = e.upgradeNode(node, goesOn, func() {})
 	}
-	if goesOn && !e.impaired && e.Kind.Instances > 2 {
-		e.freezeEachNode()
-	}
+	e.losesEachNode = true
 }
 
 // upgradeNode reports whether the episode's pods have left the node. After a failed drain an upgrade evicts no more, but the other
@@ -134,21 +133,22 @@ func (e *episode) markUnfinished(move robustness.Fault) {
 
 // freezeEachNode shows that a cluster can lose any node after a drain. It freezes all instances on a node, but tells the judge only of
 // one, since the operator has to give each instance a node of its own.
-func (e *episode) freezeEachNode() {
-	isHealthy := func() bool { return e.recorder.Status().Phase == string(v1alpha1.PhaseHealthy) }
+func (e *episode) freezeEachNode() (recovered bool) {
 	isSpread := func() bool {
-		return !slices.ContainsFunc(workers, func(node string) bool { return len(e.instancesOn(node)) != 1 })
+		occupied := slices.DeleteFunc(slices.Clone(workers), func(node string) bool { return len(e.instancesOn(node)) == 0 })
+		return len(occupied) == e.Kind.Instances
 	}
-	within(longestSpread+e.delay+e.podDelay, isSpread) // if not, the freeze shows what that costs
+	end := e.recorder.Begin(robustness.Fault{Name: "the cluster spreads again", Planned: true})
+	within(longestSpread, isSpread) // if not, the freeze shows what that costs
+	recovered = e.awaitRecovery()
+	end()
 	for _, node := range e.round.nodes() {
-		isSettled := within(settle+e.podDelay, func() bool { return isHealthy() && e.recorder.WritesFlow(steadyFor) })
-		if !isSettled && !isHealthy() {
-			return // the condition keeps the cluster from settling
-		}
-		if instances := e.instancesOn(node); len(instances) > 0 {
+		if instances := e.instancesOn(node); recovered && len(instances) > 0 {
 			e.freezeTogether(instances)
+			recovered = e.awaitRecovery()
 		}
 	}
+	return recovered
 }
 
 // freezeTogether returns when writes have gone on without some instances, or have stood still for too long.
@@ -166,15 +166,14 @@ func (e *episode) freezeTogether(instances []string) {
 			defer func() { _ = syscall.Kill(pid, syscall.SIGCONT) }() // the kubelet may have killed it by then
 		}
 	}
-	within(watchedOutage+e.delay, func() bool { return time.Since(frozenAt) > steadyFor && e.recorder.WritesFlow(steadyFor) })
+	within(watchedOutage, func() bool { return time.Since(frozenAt) > steadyFor && e.recorder.WritesFlow(steadyFor) })
 }
 
 // drainAndLoseNodes leaves two instances on one node, unless their volumes keep them apart.
 func (e *episode) drainAndLoseNodes() {
 	e.plan("a node is drained, and the cluster spreads again", nil, "", nil)
-	if e.upgradeNode(e.round.second, true, func() { within(settle, func() bool { return e.isWholeWithout(e.round.second) }) }) {
-		e.freezeEachNode()
-	}
+	e.upgradeNode(e.round.second, true, func() { within(settle, func() bool { return e.isWholeWithout(e.round.second) }) })
+	e.losesEachNode = true
 }
 
 func (e *episode) isWholeWithout(node string) bool {
@@ -237,4 +236,24 @@ func (e *episode) shutNodeDown() {
 	off := e.nodeFault(" is off", robustness.PoweredOff)
 	off.Notice = shutdownGrace
 	e.cutPower(off, node)
+}
+
+// shutNodeDownInLag shuts the primary's node down when the replicas need longer to catch up than that node has left. The node stays
+// away, so the test accepts the loss, which must not include a write from after the signal.
+func (e *episode) shutNodeDownInLag() {
+	const farBehind = 2 * int64(shutdownGrace/time.Second) * linkKbit * 1000 / 8 // in bytes
+	offsetOf := func(instance string) int64 {
+		offset, err := strconv.ParseInt(e.replicationField(e.address(instance), "master_repl_offset"), 10, 64)
+		succeed(e.t, err)
+		return offset
+	}
+	for _, replica := range e.replicas {
+		eventuallyEvery(e.t, time.Second, settle, replica+" to be far behind", func() (bool, string) {
+			behind := offsetOf(e.primary) - offsetOf(replica)
+			return behind >= farBehind, fmt.Sprint(behind, " bytes")
+		})
+	}
+	e.shutNodeDown()
+	within(watchedOutage, func() bool { return len(e.recorder.Status().Command()) > 0 || e.recorder.WritesFlow(steadyFor) })
+	e.followAdvice()
 }

@@ -55,6 +55,8 @@ type episode struct {
 	moveEnded  func() bool   // nil unless the event is a planned move
 	handsOn    time.Duration // for how long a deleted primary without a volume may block writes
 	primaryOff bool          // the primary is known not to run, so the test may vouch for that
+	// losesEachNode says that each node freezes in turn at the end, when all other faults are healed.
+	losesEachNode bool
 }
 
 func newEpisode(t *testing.T, name string, planned robustness.Episode, r *round) *episode {
@@ -173,6 +175,9 @@ func (e *episode) play(results robustness.Results) *robustness.Record {
 		e.awaitEvicted(instance)
 	}
 	recovered := e.awaitRecovery()
+	if recovered && e.losesEachNode {
+		recovered = e.freezeEachNode()
+	}
 	stopClients()
 
 	var final redis.Cmdable
@@ -342,6 +347,7 @@ func (c *cluster) record(e robustness.Episode, password string) (*robustness.Rec
 	lc := c.get()
 	ctx, cancel := context.WithCancel(c.t.Context())
 	recorder := robustness.NewRecorder(ctx, e, append(c.replicas(lc), lc.Status.Primary))
+	recorder.Saw(robustness.StatusOf(&lc.Status)) // the clients begin before the watch has delivered anything
 	var watching sync.WaitGroup
 	watching.Go(func() { c.followStatus(ctx, recorder) })
 	stopClients := recorder.RunClients(ctx, robustness.Target{

@@ -45,6 +45,7 @@ var events = map[string]func(*episode){
 	"drain-then-loss": (*episode).drainAndLoseNodes,
 	"drain-in-script": (*episode).drainDuringScript,
 	"agent-restart":   (*episode).restartNetworkAgent,
+	"shutdown-in-lag": (*episode).shutNodeDownInLag,
 }
 
 func TestEachTroubleOfThePlanCanBeCarriedOut(t *testing.T) {

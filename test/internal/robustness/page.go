@@ -127,7 +127,7 @@ func writeCases(page *strings.Builder, records []*Record) {
 func writeUpgrades(page *strings.Builder, records []*Record) {
 	page.WriteString("\n## The upgrade of a node pool, before the freeze\n\n| episode | outage |\n|---|---|\n")
 	for _, r := range records {
-		freeze := slices.IndexFunc(r.Faults, Fault.isCrash)
+		freeze := slices.IndexFunc(r.Faults, Fault.isCrash) // a condition that impairs an instance comes before the drains
 		isSound := freeze >= 0 && slices.ContainsFunc(r.Faults[:freeze], func(f Fault) bool { return f.Effect == Drained })
 		if !strings.HasPrefix(r.Episode.Event, "upgrade") || !isSound || r.Episode.Kind.Instances < 3 {
 			continue

@@ -86,6 +86,10 @@ var Cases = []Case{
 		Trouble{Name: "agent-restart", Text: "its node has Cilium's taint for some seconds", Shared: true, Cloud: true},
 		"none", async,
 	},
+	{
+		Trouble{Name: "shutdown-in-lag", Text: "its node shuts down for good, far ahead of the replicas", Shared: true, Cloud: true},
+		"slow-links", async,
+	},
 }
 
 func (c Case) episode(seed uint64) Episode {
@@ -245,10 +249,7 @@ func cloudEpisodes(seed uint64) []Episode {
 	for _, c := range Cases {
 		episodes = append(episodes, c.episode(seed))
 	}
-	for _, condition := range []string{"none", "slow-links"} {
-		episodes = append(episodes, choose(seed, condition, "node-shutdown", async.Name)...)
-	}
-	return episodes
+	return append(episodes, choose(seed, "none", "node-shutdown", async.Name)...)
 }
 
 // choose returns the episodes that have all of the names.
