@@ -152,7 +152,9 @@ func (rd redundancy) evictions() desired.Evictions {
 	var mayBeDrained []string
 	for _, m := range rd.obs.Members {
 		isSpare := hasLivePod(m) && rd.canSpare(m)
-		blocked = blocked || (counts(m) && !(isSpare && rd.facts.ready(m)))
+		// Pods that fail their probes would hold every drain up under an open budget, as those of a standby do while its source is down.
+		countsAsHealthy := rd.facts.ready(m) && m.Pod.NotReadySince.IsZero()
+		blocked = blocked || (counts(m) && !(isSpare && countsAsHealthy))
 		if isSpare && (first.Name == "" || rd.urgency(m) > rd.urgency(first)) {
 			first = m
 		}

@@ -76,6 +76,12 @@ func thirdIsPending(_ *v1alpha1.LockstepCluster, o *Observation) {
 	o.Members[2].Pod, o.Members[2].View = Pod{State: PodPending, Unschedulable: "no node fits"}, View{}
 }
 
+func allUnready(_ *v1alpha1.LockstepCluster, o *Observation) {
+	for i := range o.Members {
+		o.Members[i].Pod.Ready, o.Members[i].Pod.NotReadySince = false, ago(time.Minute)
+	}
+}
+
 func asAPair(c *v1alpha1.LockstepCluster, o *Observation) {
 	c.Spec.Instances, c.Status.Voters, o.Members = 2, c.Status.Voters[:2], o.Members[:2]
 }
@@ -110,6 +116,7 @@ func TestAPodMayGoIfTheOthersCanHoldAllWrites(t *testing.T) {
 		{"the only replica that keeps up, unheard",
 			[]poolChange{lagsOf(9*s, 0), thirdIsHidden, inModeQuorum}, "", closedExcept("")},
 		{"a replica without a node", []poolChange{thirdIsPending}, "3", closedExcept("")},
+		{"pods that all fail their probes", []poolChange{allUnready, cordons(3)}, "123", closedExcept("demo-3")},
 		{"a pair, although its writes will stop", []poolChange{asAPair, inModeQuorum}, "12", open},
 		{"but not the primary of a pair that lags", []poolChange{lagsOf(5*s, 0), asAPair}, "2", closedExcept("demo-2")},
 	} {

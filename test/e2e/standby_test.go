@@ -28,7 +28,7 @@ func (c *cluster) podIDs() map[string]types.UID {
 func (c *cluster) waitWholeStandby(keys int) {
 	c.t.Helper()
 	lc := c.waitStatus("all instances to be ready", func(st *v1alpha1.LockstepClusterStatus) bool {
-		return st.ReadyInstances == 3 && st.Failover == nil && !st.EvictionsBlocked
+		return st.ReadyInstances == 3 && st.Failover == nil
 	})
 	for _, m := range lc.Status.Members {
 		eventually(c.t, settle, m.Name+" to have all keys", func() (bool, string) {

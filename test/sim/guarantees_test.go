@@ -61,6 +61,7 @@ var plantedFaults = []plantedFault{
 	{"G9", "any-other-node", "the primary also moves from one cordoned node to another", upgradedPool, 1},
 	{"G9", "crowd-ignored", "the primary stays on a node with a majority", sharedNode, 1},
 	{"G9", "unready-evicted", "the budget lets any pod go that is not ready", drainOfUnreadyPods, 1},
+	{"G9", "unready-stuck", "the budget stays open while no pod is ready, and so lets none go", drainOfUnreadyPods, 1},
 	{"G9", "surplus-uncounted", "the budget overlooks the pods that a scale-down has yet to delete", drainInScaleDown, 1},
 	{"G9", "moved-again", "a replica's move that did not help is repeated", spreadAgain, 1},
 	{"G9", "moved-at-any-time", "a replica moves while another instance is away", spreadAgain, 1},
@@ -220,6 +221,7 @@ var faultPlantings = map[string][][2]string{
 	},
 	"controllers/decide/redundancy.go": {
 		{`case !blocked`, `$ || planted("budget-counts-pods")`},
+		{`m.Pod.NotReadySince.IsZero()`, `($ || planted("unready-stuck"))`},
 		{`case len(mayBeDrained) > 0`, `$ && !planted("no-turns")`},
 		{`all += oneIf(counts(m) || hasLivePod(m))`, `all += oneIf(counts(m) || (hasLivePod(m) && !planted("surplus-uncounted")))`},
 	},

@@ -111,7 +111,7 @@ func drainBesideCordon(seed uint64) *world {
 }
 
 // drainOfUnreadyPods drains the node of a primary whose replicas have been cut off from it, and then that of a replica which
-// can be spared. Both fail their probes meanwhile.
+// can be spared. Both fail their probes meanwhile. In a third drain all pods do, as a standby's do while its source is down.
 func drainOfUnreadyPods(seed uint64) *world {
 	w := newWorld(seed, mutation{outage: true, drains: true})
 	defer w.end()
@@ -132,12 +132,17 @@ func drainOfUnreadyPods(seed uint64) *world {
 	w.run(w.now + 6*time.Second)
 	w.recoverFromLag()
 
-	replica := w.someReplica()
-	pod := replica.pods
-	replica.failsProbes = true
-	w.evictWhenAllowed(replica)
-	if !w.comesWithin(30*time.Second, func() bool { return replica.pods != pod }) {
-		w.fail("G9: the drain of the unready %s does not end; the budget is %+v", replica.name, w.budget)
+	for _, othersFail := range []bool{false, true} {
+		replica := w.someReplica()
+		pod := replica.pods
+		for _, s := range w.wanted() {
+			s.failsProbes = othersFail || s == replica
+		}
+		w.evictWhenAllowed(replica)
+		if !w.comesWithin(30*time.Second, func() bool { return replica.pods != pod }) {
+			w.fail("G9: the drain of the unready %s does not end; the budget is %+v", replica.name, w.budget)
+		}
+		w.recoverFromLag()
 	}
 	return w
 }

@@ -94,6 +94,9 @@ func (s *server) podFacts(c *v1alpha1.LockstepCluster) decide.Pod {
 		Node: cmp.Or(s.world.nodeOf[s], s.name), GracePeriod: gracePeriod,
 	}
 	p.EndedContainers = s.rememberedEnds()
+	if s.failsProbes {
+		p.NotReadySince = s.world.api.cluster.CreationTimestamp.Add(time.Second)
+	}
 	if s.seeding() {
 		p.State = decide.PodPending
 	}
