@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/test/internal/oracle"
 )
 
@@ -229,7 +230,10 @@ func (r *Record) readerError() *Violation {
 		}
 		isStale := strings.HasPrefix(q.Error, "MASTERDOWN") // a replica that lags refuses reads before the Service has dropped it
 		isCause := func(f Fault) bool {
-			return !f.Planned && (f.Silences || len(f.Impairs) > 0 || (isStale && len(f.Lags) > 0))
+			// No instance serves data that is older than StaleAfter, so readers of such replicas depend on the primary.
+			allMayBeStale := len(f.Lags) >= len(r.Instances)-1 && q.Ended-f.From > instance.StaleAfter
+			lacksFreshData := allMayBeStale && r.mayLackPrimary(r.blameBegins(q.Sent, blameLasts), q.Ended)
+			return !f.Planned && (f.Silences || len(f.Impairs) > 0 || (len(f.Lags) > 0 && (isStale || lacksFreshData)))
 		}
 		if !r.anyFault(r.blameBegins(q.Sent, blameLasts), q.Ended, isCause) {
 			return broken(NoHanging, q.Ended, "a reader got an error, although no instance was impaired: %s", q.Error)

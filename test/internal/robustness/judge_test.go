@@ -194,6 +194,8 @@ func TestTheJudge(t *testing.T) {
 		{"a lock that a failover has lost", story("async", s, killed).with(lockLost), ""},
 		{"a reader's error in a drain", story("async", s, drained).with(refusedReader), NoHanging},
 		{"and after a kill", story("async", s, killed).with(refusedReader), ""},
+		{"and when the primary of stale replicas has exited", story("async", s, deleted, lagging).with(refusedReader), ""},
+		{"but not while that primary waits for a drain", story("async", s, drained, lagging).with(refusedReader), NoHanging},
 		{"READONLY in a drain", story("async", s, drained, lagging).with(refusedWriter), NoHanging},
 		{"and in a failover", story("async", s, killed).with(refusedWriter), ""},
 
