@@ -65,6 +65,6 @@ func (e *UnsupportedTypeError) Error() string {
 		return fmt.Sprintf("rdb: %s: there is %s, which this server cannot store; %s%s",
 			where, e.What, cmp.Or(e.remedy, "remove it where the data comes from"), upgrade)
 	}
-	return fmt.Sprintf("rdb: %s: key %.100q holds %s, which this server cannot store; "+
-		"delete the key where the data comes from, or move it elsewhere%s", where, e.Key, e.What, upgrade)
+	return fmt.Sprintf("rdb: %s: key %s holds %s, which this server cannot store; "+
+		"delete the key where the data comes from, or move it elsewhere%s", where, KeyHint(e.Key), e.What, upgrade)
 }

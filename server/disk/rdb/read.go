@@ -113,8 +113,12 @@ func (r *Reader) SkipFlaws(report func(error)) { r.onFlaw = report }
 
 // flawed handles such damage.
 func (r *Reader) flawed(err *FormatError) error {
-	if len(r.key) > 0 { // a DUMP payload has none
+	switch {
+	case len(r.key) == 0: // a DUMP payload has none
+	case r.onFlaw != nil: // whoever repairs a file has to know which keys are lost
 		err.What = fmt.Sprintf("%s (key %.100q)", err.What, r.key)
+	default:
+		err.What = fmt.Sprintf("%s (key %s)", err.What, KeyHint(r.key))
 	}
 	if r.onFlaw == nil {
 		return err

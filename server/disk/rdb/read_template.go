@@ -120,7 +120,7 @@ func (r *Reader) sharedTemplate() (template, error) {
 	}
 	t, defined := r.templates[id]
 	if !defined {
-		return t, &FormatError{Pos: at, What: fmt.Sprintf("key %.100q refers to hash template %d, which is not defined", r.key, id)}
+		return t, &FormatError{Pos: at, What: fmt.Sprintf("key %s refers to hash template %d, which is not defined", KeyHint(r.key), id)}
 	}
 	return t, r.expands(int64(len(t.names)))
 }

@@ -45,7 +45,7 @@ func (r *Reader) unknown(b byte, at int64, inFile bool) error {
 	if b >= firstOpcode {
 		what := fmt.Sprintf("a record with the unknown opcode %d", b)
 		if r.lastKey {
-			what += fmt.Sprintf(" behind key %.100q", r.key)
+			what += " behind key " + KeyHint(r.key)
 		}
 		return r.unsupported(what, nil, at)
 	}

@@ -153,7 +153,7 @@ func (l *Load) applyItem(it *item, key []byte) error {
 		}
 		return nil // the data is whole without it
 	case it.db >= len(into):
-		return fmt.Errorf("load key %q into database %d: %w", key, it.db, noSuchDB(len(into)))
+		return fmt.Errorf("load key %s into database %d: %w", rdb.KeyHint(key), it.db, noSuchDB(len(into)))
 	case it.kind == rdb.KindEntry:
 		return l.applyEntry(it, key)
 	case it.kind == rdb.KindAux:
@@ -162,7 +162,7 @@ func (l *Load) applyItem(it *item, key []byte) error {
 		return nil
 	}
 	if err := l.loader.More(&it.value); err != nil {
-		return fmt.Errorf("load key %q into database %d: %w", key, it.db, err)
+		return fmt.Errorf("load key %s into database %d: %w", rdb.KeyHint(key), it.db, err)
 	}
 	if !it.value.More {
 		l.setAccess(into[it.db], key)
@@ -201,7 +201,7 @@ func (l *Load) applyEntry(it *item, key []byte) error {
 		err = l.loader.Load(db, key, &it.value, it.expireAt)
 	}
 	if err != nil {
-		return fmt.Errorf("load key %q into database %d: %w", key, it.db, err)
+		return fmt.Errorf("load key %s into database %d: %w", rdb.KeyHint(key), it.db, err)
 	}
 	if l.used = it.used; !it.value.More {
 		l.setAccess(db, key)

@@ -29,7 +29,7 @@ func Check(ctx context.Context, snapshot io.Reader, databases int, library func(
 		case ctx.Err() != nil:
 			return fmt.Errorf("check snapshot: %w", context.Cause(ctx))
 		case rec.Kind == rdb.KindEntry && rec.DB >= databases:
-			return fmt.Errorf("check snapshot: key %q is in database %d: %w", rec.Key, rec.DB, noSuchDB(databases))
+			return fmt.Errorf("check snapshot: key %s is in database %d: %w", rdb.KeyHint(rec.Key), rec.DB, noSuchDB(databases))
 		case rec.Kind == rdb.KindFunction:
 			if err := library(string(rec.Value.Data)); err != nil {
 				return fmt.Errorf("check snapshot: function library: %w", err)

@@ -66,7 +66,7 @@ func (a *arrival) load(args [][]byte) error {
 			return err
 		}
 		if err := a.apply(&rec); err != nil {
-			return fmt.Errorf("byte %d, key %.100q: %w", rec.Pos, rec.Key, err)
+			return fmt.Errorf("byte %d, key %s: %w", rec.Pos, rdb.KeyHint(rec.Key), err)
 		}
 	}
 }
