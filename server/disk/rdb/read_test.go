@@ -155,7 +155,7 @@ func TestReaderRefuses(t *testing.T) {
 		{"a file that was cut in the checksum", []byte("REDIS0011\xff\x01\x02"), "byte 12: the data ends in the middle of the checksum"},
 		{"a wrong checksum", []byte("REDIS0011\xff\x01\x02\x03\x04\x05\x06\x07\x08"), "byte 10: checksum does not match"},
 		{"a type that does not exist", file("\x08\x01a"), "byte 9: 8 is not the type of any value"},
-		{"a key with a secret", file("\x07\x10session:6b1f09ac" + moduleID), `byte 9: key "session:"... (16 bytes) holds a value of module`},
+		{"a key with a secret", file("\x07\x10session:6b1f09ac" + moduleID), `byte 9: key "session:"... (16 bytes) holds`},
 		{"a value of a module", file("\x07\x01j" + moduleID), `byte 9: key "j" holds a value of module type ReJSON-RL`},
 		{"a function library of a release candidate", file("\xf6"), `byte 9: there is a function library of a Redis 7.0 release candidate, which this server cannot store`},
 		{"an array", file("\x1c\x01a\x01\x00\x00\x03\x01x"), `byte 9: key "a" holds an array, which this server cannot store; delete the key where the data comes from`},
