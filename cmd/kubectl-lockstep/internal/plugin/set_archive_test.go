@@ -29,8 +29,11 @@ func withArchives(t *testing.T) func(*plugin) {
 			t.Fatal(err)
 		}
 		p.client = interceptor.NewClient(p.client.(client.WithWatch), interceptor.Funcs{
-			Create: func(_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption) error {
-				return errors.New(strings.Join(o.(*corev1.Pod).Spec.Containers[0].Args, " "))
+			Create: func(ctx context.Context, kube client.WithWatch, o client.Object, options ...client.CreateOption) error {
+				if pod, isPod := o.(*corev1.Pod); isPod {
+					return errors.New(strings.Join(pod.Spec.Containers[0].Args, " "))
+				}
+				return kube.Create(ctx, o, options...)
 			},
 		})
 	}
@@ -40,9 +43,9 @@ func TestVerbsOnTheArchivesOfASet(t *testing.T) {
 	for line, want := range map[string]string{
 		"archives big": "list .* --from=s3://bucket --set=big\n",
 		"archives gone --set gone --from s3://b --image i":           "--from=s3://b --set=gone\n",
-		"search big --match k":                                       "--set=big --match=k --archive=set-uid",
+		"search big --match k":                                       `--set=big --match=\$\S+ --archive=set-uid`,
 		"restore-keys big --match k --backup b":                      "(?s)Into big-0.*--set=big .*--into=rediss://.*big-0-rw",
-		"restore-keys demo --set big --match k --backup b --image i": "--set=big --match=k --backup=b .*demo-rw",
+		"restore-keys demo --set big --match k --backup b --image i": `--set=big --match=\$\S+ --backup=b .*demo-rw`,
 		"restore-keys big --match k --before-flush":                  "one shard only",
 		"restore new --from big --dry-run":                           `(?s)kind: LockstepShardSet.*spec:\s+shards: 2.*clusterName: big\s+id: set-uid`,
 		"restore new --from s3://b --shards 3 --dry-run":             "(?s)kind: LockstepShardSet.*shards: 3",
