@@ -181,6 +181,7 @@ var conversations = []struct {
 		CONFIG GET nope
 		CONFIG GET maxclients hz timeout
 		CONFIG GET repl-backlog-*
+		CONFIG SET replica-serve-stale-data yes
 		CONFIG GET slave*
 		CONFIG GET hash-max-*list*
 		CONFIG GET *append*
