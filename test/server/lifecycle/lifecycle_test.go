@@ -371,7 +371,8 @@ func TestDirectivesOfRedis(t *testing.T) {
 	if !ok {
 		t.Fatal("CONFIG GET * is no array")
 	}
-	own := map[string]bool{"port": true, "dir": true, "pidfile": true, "logfile": true}
+	own := map[string]bool{"port": true, "dir": true, "pidfile": true, "logfile": true,
+		"replica-serve-stale-data": true, "slave-serve-stale-data": true} // a read is fresh, or it is refused
 	for k := 0; k+1 < len(all); k += 2 {
 		name, want := fmt.Sprint(all[k]), fmt.Sprint(all[k+1])
 		got, ok := ours.Do("CONFIG", "GET", name).([]any)

@@ -64,6 +64,7 @@ func TestTheReactorTouchesNoFile(t *testing.T) {
 		if reply, failed := c.Do(strings.Fields(command)...).(servertest.ReplyError); failed {
 			t.Errorf("%s: %v", command, reply)
 		}
+		c.AwaitInfo("persistence", "aof_rewrite_in_progress", "0") // several of these begin one, and the next would be refused
 	}
 	c.AwaitInfo("persistence", "rdb_bgsave_in_progress", "0")
 	c.Must("OK", "MULTI")
