@@ -22,7 +22,7 @@ func (c *Core) fileIsOnlyCopy() bool {
 
 func isOnline(f *link.Feed) bool { return f.Progress().Phase == replication.Online }
 
-// followCopies calls applyBuffering when the first replica has come, or the last one has gone.
+// followCopies calls applyBuffering when the role has changed, the first replica has come, or the last one has gone.
 func (c *Core) followCopies() {
 	if c.fileIsOnlyCopy() != c.log.onlyCopy {
 		c.applyBuffering()

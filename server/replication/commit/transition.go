@@ -97,6 +97,7 @@ func (c *Core) become(t transition) {
 
 	c.node.SetLease(t.lease)
 	c.state = t.To
+	c.followCopies()
 	c.host.RoleChanged(t.RoleChange)
 	c.host.Changed()
 }
