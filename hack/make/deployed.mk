@@ -5,7 +5,7 @@ DEPLOYED ?= -deployed.docs '$(CURDIR)/docs'
 
 ##@ Benchmarks, which need an idle machine
 .PHONY: bench-deployed
-bench-deployed: ## The default cluster in three zones beside Valkey and Redis with Sentinel; rewrites docs/benchmarks.md (an hour, on an idle machine); DEPLOYED=-short is a trial
+bench-deployed: ## The default cluster in three zones beside Valkey and Redis with Sentinel; rewrites docs/benchmarks.md (an hour and a half, on an idle machine); DEPLOYED=-short is a trial
 	hack/install-packages nft
 	for peer in valkey92 redis812; do hack/get-peer $$peer || exit; done
 	$(WITH_APISERVER) LOCKSTEP_TEST_PGO=auto \

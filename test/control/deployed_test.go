@@ -29,6 +29,7 @@ var (
 	deployedPeers     = flag.String("deployed.peers", "", "run TestDeployed beside these servers of hack/get-peer, separated by commas")
 	deployedRows      = flag.String("deployed.rows", "", "in each setup, measure only what matches, such as 'SET 64|memory|p99|killed'")
 	deployedRounds    = flag.Int("deployed.rounds", 5, "rounds of each workload")
+	deployedBurst     = flag.Duration("deployed.burst", 2*time.Second, "how long each round is")
 	deployedFailovers = flag.Int("deployed.failovers", 5, "failovers for each setup and kind of fault")
 	deployedDocs      = flag.String("deployed.docs", "", "publish the figures and the chart in this directory")
 )
@@ -45,7 +46,7 @@ func TestDeployed(t *testing.T) {
 	if *deployedRounds < 2 {
 		t.Fatal("-deployed.rounds: a confidence interval needs at least 2")
 	}
-	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Repeats: 1, Burst: 2 * time.Second, Keys: 400_000,
+	report := deployed.Report{Plan: deployed.Plan{Rounds: *deployedRounds, Repeats: 1, Burst: *deployedBurst, Keys: 400_000,
 		Rest: 10 * time.Second, Failovers: *deployedFailovers, Rows: rows}}
 	if testing.Short() {
 		report.Plan = deployed.Plan{Rounds: 3, Burst: 100 * time.Millisecond, Keys: 20_000, Failovers: 1, Rows: rows}

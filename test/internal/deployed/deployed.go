@@ -95,8 +95,8 @@ func (s Setup) includes(w workload) bool {
 	return s == Default || w.everySetup || (showsCompression && w.bulk) || (showsDelay && w.shared())
 }
 
-// hasFailovers is false where only zones or compression differ, which play no part in a failover.
-func (s Setup) hasFailovers() bool { return s == Default || s.Async || s.Quorum }
+// hasFailovers is false where a failover takes the same steps as in the default setup.
+func (s Setup) hasFailovers() bool { return s == Default || s.Quorum }
 
 // A Plan says how much is measured in each setup.
 type Plan struct {
