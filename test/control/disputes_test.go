@@ -2,7 +2,6 @@ package control
 
 import (
 	"fmt"
-	"maps"
 	"strings"
 	"testing"
 
@@ -43,11 +42,14 @@ func TestAnUpdateWaitsForTheAnswerAndADrainWarns(t *testing.T) {
 	c.verify("demo", 1, `db 0: "key"`)
 	c.says(v1alpha1.ConditionStalled, v1alpha1.ReasonNoMajorityAgrees, "resync -n "+c.namespace+" demo demo-2")
 
-	before := c.podsByUID()
+	before := c.kubelet.clientAddress("demo-2")
 	c.annotate(v1alpha1.AnnotationRestart, "now")
-	c.eventually("the update has replaced the replica", func(o *v1alpha1.LockstepCluster) bool {
-		return !maps.Equal(before, c.podsByUID()) && o.Status.ReadyInstances == 2
+	// For a moment after the deletion, the status still counts the old pod as ready.
+	c.eventually("the update has replaced the replica", func(*v1alpha1.LockstepCluster) bool {
+		return c.kubelet.clientAddress("demo-2") != before
 	})
+	c.mustHold("demo-2", "key", "wrong")
+	c.eventually("the new pod is ready", func(o *v1alpha1.LockstepCluster) bool { return o.Status.ReadyInstances == 2 })
 	o := c.says(v1alpha1.ConditionRollingUpdate, v1alpha1.ReasonUpdateWaiting, "does not move the primary")
 	if o.Status.Epoch != epoch {
 		t.Fatalf("the update has moved the primary: %s", inWords(o))
