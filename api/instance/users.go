@@ -56,6 +56,8 @@ type UsersState struct {
 	// Version is that of the last UsersRequest; empty when this process has had none, or
 	// has not stored it.
 	Version string `json:"version,omitempty"`
+	// Awaited: nobody can log in, because the instance has never had a UsersRequest.
+	Awaited bool `json:"awaited,omitempty"`
 	// Open: everybody gets in without a password.
 	Open     bool          `json:"open,omitempty"`
 	Mistakes []UserMistake `json:"mistakes,omitempty"`

@@ -61,12 +61,17 @@ func (rp report) usersReported() (mistakes, behind []string) {
 	return mistakes, behind
 }
 
-// awaitedPassword says which password the cluster waits for; empty when there is none.
-func (rp report) awaitedPassword() string {
-	if !rp.obs.Users.Missing {
-		return ""
+// lockedOut says why some application cannot log in yet. The reason is empty when nothing is awaited.
+func (rp report) lockedOut() (reason, message string) {
+	if rp.obs.Users.Missing {
+		return v1alpha1.ReasonPasswordMissing, strings.Join(rp.obs.Users.Wrong, "; ")
 	}
-	return strings.Join(rp.obs.Users.Wrong, "; ")
+	for _, m := range rp.obs.Members {
+		if known := rp.facts.usersOf(m); m.Wanted && known != nil && known.Awaited {
+			return v1alpha1.ReasonUsersPending, "nobody can log in at " + m.Name + ", because the users have not reached the instance yet"
+		}
+	}
+	return "", ""
 }
 
 func (rp report) usersReady() metav1.Condition {

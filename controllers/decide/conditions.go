@@ -565,8 +565,8 @@ func (rp report) readyCondition(d Decision, others []metav1.Condition) metav1.Co
 	if ready < wanted {
 		return condition(kind, false, v1alpha1.ReasonInstancesNotReady, "%d of %d instances are ready", ready, wanted)
 	}
-	if why := rp.awaitedPassword(); why != "" {
-		return condition(kind, false, v1alpha1.ReasonPasswordMissing, "%s", why)
+	if reason, why := rp.lockedOut(); reason != "" {
+		return condition(kind, false, reason, "%s", why)
 	}
 	// Pipelines wait for this condition after a change.
 	if c := withReason(others, v1alpha1.ReasonSpecInvalid, v1alpha1.ReasonDurabilityReduced,
@@ -618,8 +618,8 @@ func (rp report) reconciling(others []metav1.Condition, verdict stall.Verdict) m
 	if c := withReason(others, v1alpha1.ReasonConfigPending, v1alpha1.ReasonLossBoundBegins); c != nil {
 		return condition(kind, true, c.Reason, "%s", c.Message)
 	}
-	if why := rp.awaitedPassword(); why != "" {
-		return condition(kind, true, v1alpha1.ReasonPasswordMissing, "%s", why)
+	if reason, why := rp.lockedOut(); reason != "" {
+		return condition(kind, true, reason, "%s", why)
 	}
 	return condition(kind, false, v1alpha1.ReasonUpToDate, "the cluster matches the spec")
 }

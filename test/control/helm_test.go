@@ -141,7 +141,7 @@ func (r *release) liveThrough(kind, field string, write, mustHaveKeys func()) {
 		return s != nil && len(s.conditions) > 0
 	})
 	r.until("the leftovers are gone, and the store is ready", func() bool {
-		r.collectGarbage()
+		r.collectGarbage(nil)
 		return r.isReady()
 	})
 	r.mustSucceed(installed)

@@ -98,6 +98,10 @@ func (s *shardSet) eventually(what string, check func(*v1alpha1.LockstepShardSet
 		if set = s.get(); check(set) {
 			return set
 		}
+		// A reconcile that was under way may have created objects for a deleted set.
+		if ready := meta.FindStatusCondition(set.Status.Conditions, v1alpha1.ConditionReady); ready != nil && ready.Reason == v1alpha1.ReasonObjectNotOwned {
+			s.home.collectGarbage(nil)
+		}
 	}
 	for _, c := range s.clusters() {
 		s.t.Logf("%s: floor=%d %s", c.Name, c.Status.SlotFloor, inWords(&c))
@@ -179,4 +183,28 @@ func (s *shardSet) delete() {
 		collect(v1alpha1.LabelCluster, c.Name, &corev1.Pod{}, &corev1.Secret{}, &corev1.Service{}, &discoveryv1.EndpointSlice{},
 			&corev1.ConfigMap{}, &corev1.ServiceAccount{}, &policyv1.PodDisruptionBudget{})
 	}
+}
+
+func TestASetIsNotReadyWhileALeftoverSecretKeepsAllLoginsOut(t *testing.T) {
+	t.Parallel()
+	home := newNamespace(t).start()
+	earlier := metav1.OwnerReference{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind, Name: "big-0", UID: "earlier", Controller: new(true)}
+	leftover := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
+		Namespace: home.namespace, Name: desired.CredentialsSecretName("big-0"),
+		Labels: map[string]string{v1alpha1.LabelCluster: "big-0"}, OwnerReferences: []metav1.OwnerReference{earlier},
+	}}
+	home.succeeds(stage.client.Create(t.Context(), leftover))
+	s := home.addSet("big", shardsOf(1, 1))
+	rig.Until(t, "the shard exists", func() error {
+		return stage.client.Get(t.Context(), client.ObjectKey{Namespace: home.namespace, Name: "big-0"}, &v1alpha1.LockstepCluster{})
+	})
+	shard := s.shard("big-0").eventually("a primary is elected", func(o *v1alpha1.LockstepCluster) bool {
+		return meta.IsStatusConditionTrue(o.Status.Conditions, v1alpha1.ConditionPrimaryAvailable)
+	})
+	if ready := meta.FindStatusCondition(shard.Status.Conditions, v1alpha1.ConditionReady); ready.Status != metav1.ConditionFalse {
+		t.Fatalf("nobody can log in, but Ready is %+v", ready)
+	}
+	s.balanced()
+	s.put("value", lowKey)
+	s.mustHold("value", lowKey)
 }

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -43,11 +42,6 @@ func newWorld(t *testing.T, h habits) *world {
 }
 
 func (w *world) bucket() string { return filepath.Join(w.kubelet.Dir, "buckets", "backups") }
-
-func (w *world) list(list client.ObjectList, options ...client.ListOption) {
-	w.t.Helper()
-	w.succeeds(stage.client.List(w.t.Context(), list, append(options, client.InNamespace(w.namespace))...))
-}
 
 func (w *world) clusters() []v1alpha1.LockstepCluster {
 	var list v1alpha1.LockstepClusterList
@@ -109,15 +103,6 @@ func (w *world) store(name string) *store {
 	return nil
 }
 
-// ownedKinds are what clusters and sets own.
-var ownedKinds = []schema.GroupVersionKind{
-	v1alpha1.GroupVersion.WithKind(v1alpha1.Kind),
-	{Version: "v1", Kind: "Pod"}, {Version: "v1", Kind: "PersistentVolumeClaim"}, {Version: "v1", Kind: "Secret"},
-	{Version: "v1", Kind: "ConfigMap"}, {Version: "v1", Kind: "Service"}, {Version: "v1", Kind: "ServiceAccount"},
-	{Group: "discovery.k8s.io", Version: "v1", Kind: "EndpointSlice"}, {Group: "policy", Version: "v1", Kind: "PodDisruptionBudget"},
-	{Group: "networking.k8s.io", Version: "v1", Kind: "NetworkPolicy"},
-}
-
 // playKubernetes does the work of the controllers that a bare API server lacks, and reports whether some is left.
 func (w *world) playKubernetes(stores []*store, clusters []v1alpha1.LockstepCluster) (busy bool) {
 	if w.limited {
@@ -141,44 +126,11 @@ func (w *world) playKubernetes(stores []*store, clusters []v1alpha1.LockstepClus
 	}
 	w.owners = owners
 	if w.sweeps > 0 {
-		w.sweeps--
-		w.collectGarbage()
+		if w.collectGarbage(w.owners) {
+			w.sweeps--
+		}
 	}
 	return busy || w.sweeps > 0
-}
-
-func (w *world) eachOwned(visit func(object *metav1.PartialObjectMetadata, owner *metav1.OwnerReference)) {
-	for _, kind := range ownedKinds {
-		var list metav1.PartialObjectMetadataList
-		list.SetGroupVersionKind(kind)
-		w.list(&list)
-		for _, object := range list.Items {
-			if owner := metav1.GetControllerOf(&object); owner != nil {
-				object.SetGroupVersionKind(kind)
-				visit(&object, owner)
-			}
-		}
-	}
-}
-
-func (w *world) collectGarbage() {
-	w.eachOwned(func(object *metav1.PartialObjectMetadata, owner *metav1.OwnerReference) {
-		if w.owners[owner.UID] || object.DeletionTimestamp != nil {
-			return
-		}
-		// The owner may be newer than the last look.
-		present := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: owner.APIVersion, Kind: owner.Kind}}
-		w.succeeds(client.IgnoreNotFound(stage.client.Get(w.t.Context(), client.ObjectKey{Namespace: w.namespace, Name: owner.Name}, present)))
-		if present.UID == owner.UID {
-			return
-		}
-		err := stage.client.Delete(w.t.Context(), object, client.Preconditions{ResourceVersion: &object.ResourceVersion})
-		if apierrors.IsConflict(err) {
-			w.sweeps++
-			return
-		}
-		w.succeeds(client.IgnoreNotFound(err))
-	})
 }
 
 func (w *world) orphanDependents(s *store) {

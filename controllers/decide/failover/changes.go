@@ -87,6 +87,7 @@ type statusSummary struct {
 
 	// ACL users.
 	knowsUsers      bool
+	awaitsUsers     bool
 	usersVersion    string
 	passwordLookups uint64 // grows when a client tries an unknown password, which the operator then looks up
 }
@@ -149,6 +150,7 @@ func summarize(st *instance.Status, detectionTimeout time.Duration) statusSummar
 	}
 	if st.Users != nil {
 		summary.knowsUsers, summary.usersVersion, summary.passwordLookups = true, st.Users.Version, st.Users.Lookups
+		summary.awaitsUsers = st.Users.Awaited
 	}
 	if u := st.Upstream; u != nil {
 		summary.linkAddress, summary.link, summary.linkDown = u.Address, u.State, u.DownMillis != nil
