@@ -17,8 +17,9 @@ type Transfer struct {
 	Total    int64 // bytes of the snapshot; -1 when only a mark shows the end
 	Received int64 // bytes of the snapshot handed out so far
 	mark     []byte
-	held     []byte // bytes that may be the beginning of the mark
-	joined   []byte // room for them and the next read
+	inMark   [256]byte // 1 for each byte of the mark
+	held     []byte    // bytes that may be the beginning of the mark
+	joined   []byte    // room for them and the next read
 	done     bool
 }
 
@@ -27,7 +28,11 @@ func parseTransferHeader(line string) (*Transfer, error) {
 		if len(mark) != MarkLen {
 			return nil, fmt.Errorf("%w: a snapshot's end mark of %d bytes, not %d", ErrHandshake, len(mark), MarkLen)
 		}
-		return &Transfer{Total: -1, mark: []byte(mark)}, nil
+		t := &Transfer{Total: -1, mark: []byte(mark)}
+		for _, b := range t.mark {
+			t.inMark[b] = 1
+		}
+		return t, nil
 	}
 	size, ok := strings.CutPrefix(line, "$")
 	n, err := strconv.ParseInt(size, 10, 64)
@@ -65,7 +70,7 @@ func (t *Transfer) untilMark(buf []byte) (payload []byte, n int) {
 	t.joined = all
 	// The mark cannot begin before the bytes that were held back: a mark that was
 	// complete then would have ended the transfer.
-	if at := bytes.Index(all, t.mark); at >= 0 {
+	if at := t.findMark(all); at >= 0 {
 		t.done = true
 		n = at + MarkLen - before
 		payload = all[:at]
@@ -78,6 +83,22 @@ func (t *Transfer) untilMark(buf []byte) (payload []byte, n int) {
 	}
 	t.Received += int64(len(payload))
 	return payload, n
+}
+
+// findMark is bytes.Index, which alone would take a twentieth of a replica's time for the snapshot: the mark's first
+// byte is common. Wherever the mark is, it covers one of the runs of four bytes that are looked at here.
+func (t *Transfer) findMark(p []byte) int {
+	const run = 4
+	for i := 0; i+run <= len(p); i += MarkLen - run + 1 {
+		if t.inMark[p[i]]&t.inMark[p[i+1]]&t.inMark[p[i+2]]&t.inMark[p[i+3]] == 0 {
+			continue
+		}
+		from := max(0, i+run-MarkLen)
+		if at := bytes.Index(p[from:min(len(p), i+MarkLen)], t.mark); at >= 0 {
+			return from + at
+		}
+	}
+	return -1
 }
 
 // AppendSizedHeader begins a snapshot whose size is known.

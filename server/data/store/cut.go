@@ -199,7 +199,7 @@ func (c *Cut) leave() {
 // to its end.
 func (s *space) cutBucket(c *Cut) (n int, ended bool) {
 	current := c.ks.marks.current
-	c.ks.arena.fetched = s.table.fetchAfter(s.cut.next)
+	c.ks.arena.fetched = s.table.fetchValues(s.cut.next) + s.table.fetchAfter(s.cut.next)
 	s.cut.next = s.table.walk(s.cut.next, func(h handle) {
 		n++
 		b := s.table.arena.block(h)

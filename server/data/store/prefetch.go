@@ -106,6 +106,26 @@ func (t *table) fetchAfter(p uint64) (seen byte) {
 	return t.fetch(t.bucket(i)) + t.bucket(t.index(bits.Reverse64(after)))[0]
 }
 
+// fetchValues loads what follows the beginnings of the entries in the bucket that holds position p, for a walk that
+// copies them. A copy would wait for the memory of one entry after the other.
+func (t *table) fetchValues(p uint64) (seen byte) {
+	const line, most = 64, 1024 // the processor follows a longer copy by itself
+	if t.buckets < prefetchAbove {
+		return 0
+	}
+	i, _, _ := t.interval(p)
+	b := t.bucket(i)
+	for slot := range bucketSlots {
+		if h := b.handle(slot); h != 0 {
+			block := t.arena.block(h)[:min(t.arena.capacity(h), most)]
+			for at := line; at < len(block); at += line {
+				seen += block[at]
+			}
+		}
+	}
+	return seen
+}
+
 // fetch loads the entries of a bucket, all at the same time. Whoever looks at one after the other
 // waits for the memory of each.
 func (t *table) fetch(b *bucket) (seen byte) {

@@ -15,7 +15,7 @@ var errCompressionChanged = errors.New("lockstep-repl-compression or availabilit
 const (
 	// compressedBudget replaces budget on a compressed link: it takes about as long.
 	compressedBudget = 2 * compression.MaxContent
-	// compressAtOnce bounds how long replies and heartbeats wait for the compressor, to about 2 ms, or 10 with zstd. The
+	// compressAtOnce bounds how long replies and heartbeats wait for the compressor, to about 5 ms, or more with zstd. The
 	// rest of a larger write follows in the next iterations, in which the links take turns, and so keep sharing their frames.
 	compressAtOnce = 1 << 20
 	// readsAtOnce is how many frames a replica applies before it turns to its clients.

@@ -32,12 +32,13 @@ const (
 	fromBase path = iota
 	fromAOF
 	byResync
+	byResyncToDisk
 	fromBackup
 	paths
 )
 
 func (p path) String() string {
-	return [paths]string{"restart from the base", "restart from the AOF", "full resync", "restore from a backup"}[p]
+	return [paths]string{"restart from the base", "restart from the AOF", "full resync", "the same, until the AOF has it", "restore from a backup"}[p]
 }
 
 // A cost is what one recovery has taken.
@@ -147,7 +148,7 @@ func (c contestant) recoverEachWay(want contents) (costs [paths]cost) {
 	s.rewriteAOF()
 	s.stop()
 	s, costs[fromBase] = c.timed(want, restart)
-	costs[byResync] = c.resync(want, s)
+	costs[byResync], costs[byResyncToDisk] = c.resync(want, s)
 	costs[fromBackup] = c.restore(want, s)
 	return costs
 }
@@ -171,18 +172,22 @@ func (c contestant) timed(want contents, recovery func() *server) (*server, cost
 	return s, cost{wall, cpu, peak}
 }
 
-// resync gives the primary an empty replica.
-func (c contestant) resync(want contents, primary *server) cost {
+// resync gives the primary an empty replica. The peers load from the socket, and write their AOFs afterwards.
+func (c contestant) resync(want contents, primary *server) (linked, stored cost) {
 	dir := c.b.TempDir()
 	replica := start(c.b, c.program, dir)
-	_, took := c.timed(want, func() *server {
-		replica.ask("REPLICAOF", "127.0.0.1", strconv.Itoa(primary.Port))
-		await(c.b, "the full resync", func() bool { return replica.info("replication", "master_link_status") == "up" })
+	_, stored = c.timed(want, func() *server {
+		_, linked = c.timed(want, func() *server {
+			replica.ask("REPLICAOF", "127.0.0.1", strconv.Itoa(primary.Port))
+			await(c.b, "the full resync", func() bool { return replica.info("replication", "master_link_status") == "up" })
+			return replica
+		})
+		replica.awaitAOF()
 		return replica
 	})
 	replica.stop()
 	must(c.b, os.RemoveAll(dir))
-	return took
+	return linked, stored
 }
 
 // restore backs the source up, stops it, and starts a server from the backup. Lockstep's backup is an archive in a

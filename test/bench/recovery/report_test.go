@@ -114,7 +114,7 @@ func (r *report) publish(page string) error {
 }
 
 func TestPublishingReplacesOnlyTheResults(t *testing.T) {
-	taking := func(d time.Duration) [paths]cost { return [paths]cost{{wall: d}, {wall: 2 * d}, {wall: d}, {wall: d}} }
+	taking := func(d time.Duration) [paths]cost { return [paths]cost{{wall: d}, {wall: 2 * d}, {wall: d}, {wall: d}, {wall: d}} }
 	halfGiB := contents{dataSet: dataSet{name: "hashes"}, keys: 7, bytes: 512 << 20}
 	r := report{names: []string{"Lockstep", "slower", "faster"},
 		rows: []row{{halfGiB, [][paths]cost{taking(time.Second), taking(8 * time.Second), taking(4 * time.Second)}}}}
@@ -129,7 +129,7 @@ func TestPublishingReplacesOnlyTheResults(t *testing.T) {
 	if err != nil || string(got) != "head\n"+resultsBegin+r.markdown()+resultsEnd+"tail" {
 		t.Fatalf("got %s, %v", got, err)
 	}
-	if want := "| hashes | 7 | 2.0 (0.25) | 4.0 (0.25) | 2.0 (0.25) | 2.0 (0.25) |"; !strings.Contains(string(got), want) {
+	if want := "| hashes | 7 | 2.0 (0.25) | 4.0 (0.25) | 2.0 (0.25) | 2.0 (0.25) | 2.0 (0.25) |"; !strings.Contains(string(got), want) {
 		t.Errorf("no row %s in %s", want, got)
 	}
 }

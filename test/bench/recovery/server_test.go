@@ -23,7 +23,8 @@ const patience = 15 * time.Minute
 var directives = []string{"--appendonly", "yes", "--auto-aof-rewrite-percentage", "0", "--repl-diskless-sync-delay", "0",
 	"--repl-timeout", "900"}
 
-// quickest is what each peer gets for its quickest recovery that still compresses the snapshot.
+// quickest is what each peer gets for its quickest recovery with compressed files. Redis then sends a replica its
+// snapshot without compression.
 var quickest = map[string][]string{
 	"valkey-server": {"--repl-diskless-load", "swapdb", "--rdbcompression", "lz4"},
 	"redis-server":  {"--repl-diskless-load", "swapdb"},
@@ -120,6 +121,11 @@ func (s *server) dataBytes() int64 {
 
 func (s *server) rewriteAOF() {
 	s.ask("BGREWRITEAOF")
+	s.awaitAOF()
+}
+
+// awaitAOF waits until no rewrite of the AOF is under way or due.
+func (s *server) awaitAOF() {
 	await(s.b, "the AOF rewrite", func() bool {
 		return s.info("persistence", "aof_rewrite_scheduled") == "0" && s.info("persistence", "aof_rewrite_in_progress") == "0"
 	})
