@@ -41,7 +41,7 @@ func formCluster(primary *server, bus string) error {
 		}
 	}
 	for _, replica := range primary.replicas {
-		accepts(replica, "CLUSTER", "MEET", "127.0.0.1", strconv.Itoa(primary.port), bus)
+		accepts(replica, "CLUSTER", "MEET", "127.0.0.1", strconv.Itoa(primary.tlsPort), bus)
 		accepts(replica, "CLUSTER", "REPLICATE", fmt.Sprint(id))
 	}
 	accepts(primary, "DEL", "x") // the cluster is down at first

@@ -56,14 +56,14 @@ func newCluster(t *testing.T, name string, change func(*v1alpha1.LockstepCluster
 	return c
 }
 
-// withDefaultMode leaves the durability to the installed CRD.
-func withDefaultMode(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = "" }
+// async is for a test that needs lost writes, or that mode itself. The others have the installed CRD's default.
+func async(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityAsync }
 
 // create creates the cluster in its namespace, which exists, and waits until it is Ready.
 func (c *cluster) create(change func(*v1alpha1.LockstepCluster)) {
 	c.t.Helper()
 	lc := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Name: c.name, Namespace: c.namespace}}
-	lc.Spec.Instances, lc.Spec.Durability.Mode = 3, v1alpha1.DurabilityAsync // a test of another mode names that
+	lc.Spec.Instances = 3
 	if change != nil {
 		change(lc)
 	}

@@ -226,6 +226,8 @@ func (c *cluster) checkLoss(history chaos.History, lc *v1alpha1.LockstepCluster)
 	bound := lc.Status.LastFailover.BytesLostLimit
 	switch {
 	case bytes == 0:
+	case lc.Spec.Durability.Mode != v1alpha1.DurabilityAsync:
+		c.t.Errorf("%d acknowledged writes lost in mode %s", len(ofPrimary), lc.Spec.Durability.Mode)
 	case bound == nil:
 		c.t.Logf("%d acknowledged writes (%d bytes) lost, no bound reported: %s", len(ofPrimary), bytes, lc.Status.LastFailover.BytesLostExplanation)
 		if lc.Status.LastFailover.BytesLostExplanation == "" {

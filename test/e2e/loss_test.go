@@ -70,7 +70,7 @@ func (c *cluster) lostAfterFailover(writer *chaos.Writer) []chaos.Write {
 // loss of its volume costs no more than the bound.
 func TestReplicasCutOff(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, "cut-off", nil)
+	c := newCluster(t, "cut-off", async)
 	before := c.waitReady()
 	failedOver := func(st *v1alpha1.LockstepClusterStatus) bool {
 		return st.Epoch > before.Status.Epoch && st.Failover == nil
@@ -116,7 +116,7 @@ func TestReplicasCutOff(t *testing.T) {
 
 func TestPluginBringsLostWritesBack(t *testing.T) {
 	needPlugin(t, "test-nodes")
-	c := newCluster(t, "lost-writes", nil)
+	c := newCluster(t, "lost-writes", async)
 	before := c.waitReady()
 	c.routeToReplicas("add", before)
 	c.succeeds("cli "+c.name+" -- SET order:1 paid", "OK")

@@ -97,7 +97,7 @@ func (c *cluster) waitQuorum() {
 // from its replicas acknowledges writes until its lease ends.
 func TestSerializabilityOfAsyncFailsUnderAPartition(t *testing.T) {
 	faultsFor(t)
-	c := newCluster(t, "async", nil)
+	c := newCluster(t, "async", async)
 	w := c.startAppends(1)
 	before := c.get().Status
 	w.NoteFault("partitioned from all but clients: " + before.Primary)
@@ -122,7 +122,7 @@ func TestSerializabilityUnderFaults(t *testing.T) {
 	length, seed := faultsFor(t), number(t, envFaultSeed, 1)
 	t.Logf("%s=%d", envFaultSeed, seed)
 	r := &faultRun{t: t, rng: rand.New(rand.NewPCG(uint64(seed), 0)), counts: map[string]int{}}
-	r.single = newCluster(t, "auto", withDefaultMode)
+	r.single = newCluster(t, "auto", nil)
 	r.set = newShardSet(t, "quorum-shards")
 	r.set.fill()
 	r.workloads = []*listappend.Workload{r.single.startAppends(1), r.set.seed.startAppends(16)}

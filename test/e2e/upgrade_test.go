@@ -26,7 +26,7 @@ func TestUpgrade(t *testing.T) {
 	released := operatorLeader(t).Spec.Containers[0].Image
 	pinned := newCluster(t, "upgrade-pinned", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Image = released })
 	clusters := map[*cluster]string{ // with the image that each is to end with
-		newCluster(t, "upgrade-async", nil): image,
+		newCluster(t, "upgrade-async", async): image,
 		newCluster(t, "upgrade-quorum", func(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.DurabilityQuorum }): image,
 		pinned: released,
 	}
@@ -66,7 +66,7 @@ func TestUpgrade(t *testing.T) {
 // releases restart on the way. No write may be lost, and no server may admit a client without a password.
 func TestUpgradeOfOneCluster(t *testing.T) {
 	image := upgradeImage(t, "test-upgrade-short")
-	c := newCluster(t, "upgraded", withDefaultMode)
+	c := newCluster(t, "upgraded", nil)
 	released := c.pod(c.get().Status.Primary).Spec.Containers[0].Image
 	if released == image {
 		t.Fatalf("the cluster runs %s before the upgrade", image)
