@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/instance"
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -68,35 +69,42 @@ func (p *pass) origin(ctx context.Context) (*instance.Origin, error) {
 	return o, nil
 }
 
-// mostAliases bounds a chain of Services of the type ExternalName.
-const mostAliases = 8
-
 // checkPlaintext refuses a link without TLS to a Service that only stands for a host outside Kubernetes. The API server
 // sees nothing but the Service's name.
 func checkPlaintext(ctx context.Context, s *scope.Scope, spec *v1alpha1.OriginSpec, field string) error {
 	if spec.TLS != nil || spec.Plaintext == v1alpha1.PlaintextAccepted || !servicename.Is(spec.Host) {
 		return nil
 	}
-	host := spec.Host
-	for range mostAliases {
-		namespace, name, isService := servicename.Parse(host, s.Cluster.Namespace)
-		if !isService {
-			break
-		}
-		service := &corev1.Service{}
-		err := s.Live.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, service)
-		switch {
-		case apierrors.IsNotFound(err), apierrors.IsForbidden(err): // an operator may be confined to other namespaces
-			return nil
-		case err != nil:
-			return fmt.Errorf("get the Service of %s.host: %w", field, err)
-		case service.Spec.Type != corev1.ServiceTypeExternalName:
-			return nil
-		}
-		host = service.Spec.ExternalName
+	isService := func(host string) bool {
+		_, _, ok := servicename.Parse(host, s.Cluster.Namespace)
+		return ok
+	}
+	outside, err := spec.Host, error(nil)
+	if isService(spec.Host) {
+		outside, err = servicename.Follow(spec.Host, isService, func(host string) (string, error) { return externalName(ctx, s, host) })
+	}
+	if err != nil {
+		return fmt.Errorf("get the Service of %s.host: %w", field, err)
+	}
+	if outside == "" {
+		return nil
 	}
 	refusal := fmt.Sprintf("%s.host %s leads to %s, outside Kubernetes, and the link has no TLS: "+
-		"set tls, or allow clear text with 'plaintext: Accepted' beside host", field, spec.Host, host)
+		"set tls, or allow clear text with 'plaintext: Accepted' beside host", field, spec.Host, outside)
 	s.Problem(v1alpha1.ReasonSpecInvalid, "%s", refusal)
 	return errors.New(refusal)
+}
+
+// externalName returns the host that the Service named by host stands for, or "".
+func externalName(ctx context.Context, s *scope.Scope, host string) (string, error) {
+	namespace, name, _ := servicename.Parse(host, s.Cluster.Namespace)
+	service := &corev1.Service{}
+	err := s.Live.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, service)
+	if apierrors.IsForbidden(err) { // an operator may be confined to other namespaces
+		return "", nil
+	}
+	if err != nil || service.Spec.Type != corev1.ServiceTypeExternalName {
+		return "", client.IgnoreNotFound(err)
+	}
+	return service.Spec.ExternalName, nil
 }

@@ -27,3 +27,20 @@ func Parse(host, own string) (namespace, name string, ok bool) {
 	}
 	return labels[len(labels)-1], labels[len(labels)-2], true
 }
+
+// mostAliases bounds a chain of Services of the type ExternalName.
+const mostAliases = 8
+
+// Follow follows the Service host through its aliases, and returns the name at which they leave Kubernetes, or "" if they
+// do not. standsFor returns the name that a Service is an alias of, or "". A chain that does not end counts as leaving.
+func Follow(host string, isService func(string) bool, standsFor func(string) (string, error)) (outside string, err error) {
+	for range mostAliases {
+		if host, err = standsFor(host); host == "" || err != nil {
+			return "", err
+		}
+		if !isService(host) {
+			break
+		}
+	}
+	return host, nil
+}

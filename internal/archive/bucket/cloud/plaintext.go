@@ -17,12 +17,8 @@ import (
 var errPlaintext = errors.New("has no TLS, and is outside Kubernetes: " +
 	"use https://, or allow clear text with 'plaintext: Accepted' beside the store's URL")
 
-const (
-	// trustedFor spares most requests the look-ups. A Service that is changed to lead outside is noticed after that time.
-	trustedFor = 30 * time.Second
-	// mostAliases bounds a chain of Services of the type ExternalName.
-	mostAliases = 8
-)
+// trustedFor spares most requests the look-ups. A Service that is changed to lead outside is noticed after that time.
+const trustedFor = 30 * time.Second
 
 // podIdentity has the addresses at which EKS serves credentials on the node itself, over IPv6.
 var podIdentity = netip.MustParsePrefix("fd00:ec2::/64")
@@ -74,21 +70,22 @@ func (g *plaintextGuard) check(ctx context.Context, host string) error {
 	if !g.isService(ctx, host) {
 		return fmt.Errorf("the request to %s %w", host, errPlaintext)
 	}
-	name := host
-	for range mostAliases {
+	isService := func(name string) bool { return g.isService(ctx, name) }
+	outside, err := servicename.Follow(host, isService, func(name string) (string, error) {
 		next, err := g.canonical(ctx, name)
-		if err != nil {
-			return err
-		}
 		if next == name {
-			g.trusted.Store(host, time.Now().Add(trustedFor))
-			return nil
+			return "", err
 		}
-		if name = next; !g.isService(ctx, name) {
-			break
-		}
+		return next, err
+	})
+	if err != nil {
+		return err
 	}
-	return fmt.Errorf("the request to %s, which is %s, %w", host, strings.TrimSuffix(name, "."), errPlaintext)
+	if outside != "" {
+		return fmt.Errorf("the request to %s, which is %s, %w", host, strings.TrimSuffix(outside, "."), errPlaintext)
+	}
+	g.trusted.Store(host, time.Now().Add(trustedFor))
+	return nil
 }
 
 // isService also knows a domain other than cluster.local, from the name of the API server's Service.
