@@ -188,7 +188,9 @@ const (
 	ReasonUsersKnown      = "UsersKnown"
 	ReasonUserWrong       = "UserWrong"
 	ReasonPasswordMissing = "PasswordMissing"
-	ReasonUsersPending    = "UsersPending"
+
+	// UsersReady, Ready, Reconciling
+	ReasonUsersPending = "UsersPending"
 
 	// StorageReady
 	ReasonVolumesBound        = "VolumesBound"
