@@ -31,8 +31,9 @@ COMPARISONS ?= 500
 # a test has used. The server's profile would compile the standard library again. Most tests wait more than they
 # compute, so more of them run at once than there are cores.
 GO_TEST = "$$(hack/get-tool gotestsum)" --format-hide-empty-pkg --hide-summary skipped --jsonfile dist/stages/$@.json -- -count=1 -pgo=off -parallel 4
-# In front of a command whose tests need a kube-apiserver, or also cert-manager.
-WITH_APISERVER = KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(hack/cluster/cluster envtest-assets)} && export KUBEBUILDER_ASSETS &&
+# In front of a command whose tests need a kube-apiserver, or also cert-manager. The tests of test/control build
+# programs in a network namespace, from which no module can be downloaded.
+WITH_APISERVER = go mod download && KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(hack/cluster/cluster envtest-assets)} && export KUBEBUILDER_ASSETS &&
 WITH_CERT_MANAGER = $(WITH_APISERVER) CERT_MANAGER_ASSETS=$$(controllers/testdata/cert-manager/build) && export CERT_MANAGER_ASSETS &&
 
 TEST_STAGES = test-fast test-failover test-simulations
