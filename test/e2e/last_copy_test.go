@@ -15,6 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -102,6 +103,9 @@ func (c *cluster) archiver() *corev1.Pod {
 	return &list.Items[0]
 }
 
+var restoreOffered = regexp.MustCompile(`To restore the backup instead.* ` + v1alpha1.AnnotationAcceptLoss + `=(\S+)`)
+
+// loseAllVolumes also gives the consent that the cluster asks for, and waits until the backup is restored.
 func (c *cluster) loseAllVolumes() {
 	c.t.Helper()
 	epoch := c.get().Status.Epoch
@@ -111,6 +115,15 @@ func (c *cluster) loseAllVolumes() {
 			c.t.Fatal(err)
 		}
 	}
+	var offer []string
+	eventually(c.t, settle, "the cluster to ask", func() (bool, string) {
+		stalled := meta.FindStatusCondition(c.get().Status.Conditions, v1alpha1.ConditionStalled)
+		offer = restoreOffered.FindStringSubmatch(stalled.Message)
+		return offer != nil, stalled.Message
+	})
+	c.update(func(lc *v1alpha1.LockstepCluster) {
+		metav1.SetMetaDataAnnotation(&lc.ObjectMeta, v1alpha1.AnnotationAcceptLoss, offer[1])
+	})
 	eventually(c.t, 2*settle, "the restore", func() (bool, string) {
 		r := c.get().Status.Recovery
 		return r != nil && r.Epoch >= epoch && r.Phase == v1alpha1.RecoveryRestored, fmt.Sprintf("%+v", r)
