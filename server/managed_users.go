@@ -191,7 +191,9 @@ func (s *Server) expelUnauthenticated() {
 // usersState describes the users for the status.
 func (s *Server) usersState() *instance.UsersState {
 	u := &s.managed.users
-	return &instance.UsersState{Version: u.version, Awaited: u.awaited, Open: !s.authRequired, Mistakes: u.mistakes, Lookups: u.doubted.lookups}
+	return &instance.UsersState{
+		Version: u.version, Awaited: u.awaited, Open: !s.authRequired, Mistakes: u.mistakes, Lookups: u.doubted.lookups,
+	}
 }
 
 // mayIntroduce returns why a connection may not speak for another instance that obeys an epoch;

@@ -63,11 +63,13 @@ func startTheirTrio(p program, sharded bool) (primary *server, stop func(), err 
 		}
 		own := p
 		if sharded {
-			own.args = slices.Concat(p.args, []string{"--cluster-enabled", "yes", "--tls-cluster", "yes", "--cluster-port", strconv.Itoa(bus)})
+			own.args = slices.Concat(p.args,
+				[]string{"--cluster-enabled", "yes", "--tls-cluster", "yes", "--cluster-port", strconv.Itoa(bus)})
 		}
 		if i > 0 { // all have one certificate, which each checks on the cluster bus
 			certificate, key := filepath.Join(primary.dir, "cert.pem"), filepath.Join(primary.dir, "key.pem")
-			own.args = slices.Concat(own.args, []string{"--tls-ca-cert-file", certificate, "--tls-cert-file", certificate, "--tls-key-file", key})
+			own.args = slices.Concat(own.args,
+				[]string{"--tls-ca-cert-file", certificate, "--tls-cert-file", certificate, "--tls-key-file", key})
 		}
 		s, err := start(own)
 		if err != nil {

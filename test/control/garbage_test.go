@@ -50,7 +50,8 @@ func (c *cluster) collectGarbage(living map[types.UID]bool) (complete bool) {
 		}
 		// The owner may be newer than the last look.
 		present := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: owner.APIVersion, Kind: owner.Kind}}
-		c.succeeds(client.IgnoreNotFound(stage.client.Get(c.t.Context(), client.ObjectKey{Namespace: c.namespace, Name: owner.Name}, present)))
+		key := client.ObjectKey{Namespace: c.namespace, Name: owner.Name}
+		c.succeeds(client.IgnoreNotFound(stage.client.Get(c.t.Context(), key, present)))
 		if present.UID == owner.UID {
 			return
 		}

@@ -99,7 +99,8 @@ func (s *shardSet) eventually(what string, check func(*v1alpha1.LockstepShardSet
 			return set
 		}
 		// A reconcile that was under way may have created objects for a deleted set.
-		if ready := meta.FindStatusCondition(set.Status.Conditions, v1alpha1.ConditionReady); ready != nil && ready.Reason == v1alpha1.ReasonObjectNotOwned {
+		ready := meta.FindStatusCondition(set.Status.Conditions, v1alpha1.ConditionReady)
+		if ready != nil && ready.Reason == v1alpha1.ReasonObjectNotOwned {
 			s.home.collectGarbage(nil)
 		}
 	}
@@ -188,7 +189,9 @@ func (s *shardSet) delete() {
 func TestASetIsNotReadyWhileALeftoverSecretKeepsAllLoginsOut(t *testing.T) {
 	t.Parallel()
 	home := newNamespace(t).start()
-	earlier := metav1.OwnerReference{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind, Name: "big-0", UID: "earlier", Controller: new(true)}
+	earlier := metav1.OwnerReference{
+		APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind, Name: "big-0", UID: "earlier", Controller: new(true),
+	}
 	leftover := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
 		Namespace: home.namespace, Name: desired.CredentialsSecretName("big-0"),
 		Labels: map[string]string{v1alpha1.LabelCluster: "big-0"}, OwnerReferences: []metav1.OwnerReference{earlier},

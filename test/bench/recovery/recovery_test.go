@@ -38,7 +38,9 @@ const (
 )
 
 func (p path) String() string {
-	return [paths]string{"restart from the base", "restart from the AOF", "full resync", "the same, until the AOF has it", "restore from a backup"}[p]
+	return [paths]string{
+		"restart from the base", "restart from the AOF", "full resync", "the same, until the AOF has it", "restore from a backup",
+	}[p]
 }
 
 // A cost is what one recovery has taken.

@@ -114,7 +114,9 @@ func (r *report) publish(page string) error {
 }
 
 func TestPublishingReplacesOnlyTheResults(t *testing.T) {
-	taking := func(d time.Duration) [paths]cost { return [paths]cost{{wall: d}, {wall: 2 * d}, {wall: d}, {wall: d}, {wall: d}} }
+	taking := func(d time.Duration) [paths]cost {
+		return [paths]cost{{wall: d}, {wall: 2 * d}, {wall: d}, {wall: d}, {wall: d}}
+	}
 	halfGiB := contents{dataSet: dataSet{name: "hashes"}, keys: 7, bytes: 512 << 20}
 	r := report{names: []string{"Lockstep", "slower", "faster"},
 		rows: []row{{halfGiB, [][paths]cost{taking(time.Second), taking(8 * time.Second), taking(4 * time.Second)}}}}
