@@ -105,16 +105,9 @@ func (c *cluster) archiver() *corev1.Pod {
 
 var restoreOffered = regexp.MustCompile(`To restore the backup instead.* ` + v1alpha1.AnnotationAcceptLoss + `=(\S+)`)
 
-// loseAllVolumes also gives the consent that the cluster asks for, and waits until the backup is restored.
-func (c *cluster) loseAllVolumes() {
+// acceptRestore waits until the cluster offers to restore its backup, and gives the consent.
+func (c *cluster) acceptRestore() {
 	c.t.Helper()
-	epoch := c.get().Status.Epoch
-	for _, kind := range []client.Object{&corev1.PersistentVolumeClaim{}, &corev1.Pod{}} {
-		err := kube.DeleteAllOf(c.t.Context(), kind, client.InNamespace(c.namespace), client.MatchingLabels{v1alpha1.LabelCluster: c.name}, client.GracePeriodSeconds(1))
-		if err != nil {
-			c.t.Fatal(err)
-		}
-	}
 	var offer []string
 	eventually(c.t, settle, "the cluster to ask", func() (bool, string) {
 		stalled := meta.FindStatusCondition(c.get().Status.Conditions, v1alpha1.ConditionStalled)
@@ -124,6 +117,18 @@ func (c *cluster) loseAllVolumes() {
 	c.update(func(lc *v1alpha1.LockstepCluster) {
 		metav1.SetMetaDataAnnotation(&lc.ObjectMeta, v1alpha1.AnnotationAcceptLoss, offer[1])
 	})
+}
+
+func (c *cluster) loseAllVolumes() {
+	c.t.Helper()
+	epoch := c.get().Status.Epoch
+	for _, kind := range []client.Object{&corev1.PersistentVolumeClaim{}, &corev1.Pod{}} {
+		err := kube.DeleteAllOf(c.t.Context(), kind, client.InNamespace(c.namespace), client.MatchingLabels{v1alpha1.LabelCluster: c.name}, client.GracePeriodSeconds(1))
+		if err != nil {
+			c.t.Fatal(err)
+		}
+	}
+	c.acceptRestore()
 	eventually(c.t, 2*settle, "the restore", func() (bool, string) {
 		r := c.get().Status.Recovery
 		return r != nil && r.Epoch >= epoch && r.Phase == v1alpha1.RecoveryRestored, fmt.Sprintf("%+v", r)

@@ -207,6 +207,12 @@ func TestLeftoversOfOneNodeLoseAgainstTheArchive(t *testing.T) {
 		return st.Epoch > lc.Status.Epoch || st.Phase == v1alpha1.PhaseStalled, string(st.Phase)
 	})
 	tool(t, "node", "poweron", node)
+	eventually(t, settle, stale+" to be back", func() (bool, string) {
+		members := c.get().Status.Members
+		isBack := func(m v1alpha1.Member) bool { return m.Name == stale && m.State == v1alpha1.MemberWaiting }
+		return slices.ContainsFunc(members, isBack), fmt.Sprint(members)
+	})
+	c.acceptRestore()
 	eventually(t, 2*settle, "the restore", func() (bool, string) {
 		st := c.get().Status
 		return st.Recovery != nil && st.Recovery.Phase == v1alpha1.RecoveryRestored, fmt.Sprint(st.Recovery, st.Conditions)
