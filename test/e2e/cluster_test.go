@@ -62,6 +62,13 @@ func async(lc *v1alpha1.LockstepCluster) { lc.Spec.Durability.Mode = v1alpha1.Du
 // create creates the cluster in its namespace, which exists, and waits until it is Ready.
 func (c *cluster) create(change func(*v1alpha1.LockstepCluster)) {
 	c.t.Helper()
+	c.submit(change)
+	c.waitReady()
+}
+
+// submit is create without the wait.
+func (c *cluster) submit(change func(*v1alpha1.LockstepCluster)) {
+	c.t.Helper()
 	lc := &v1alpha1.LockstepCluster{ObjectMeta: metav1.ObjectMeta{Name: c.name, Namespace: c.namespace}}
 	lc.Spec.Instances = 3
 	if change != nil {
@@ -75,7 +82,6 @@ func (c *cluster) create(change func(*v1alpha1.LockstepCluster)) {
 			c.describe()
 		}
 	})
-	c.waitReady()
 }
 
 func removeNamespace(t *testing.T, ns *corev1.Namespace) {

@@ -103,7 +103,7 @@ func (c *cluster) archiver() *corev1.Pod {
 	return &list.Items[0]
 }
 
-var restoreOffered = regexp.MustCompile(`To restore the backup instead.* ` + v1alpha1.AnnotationAcceptLoss + `=(\S+)`)
+var restoreOffered = regexp.MustCompile(`the backup.* ` + v1alpha1.AnnotationAcceptLoss + `=(\S+)`)
 
 // acceptRestore waits until the cluster offers to restore its backup, and gives the consent.
 func (c *cluster) acceptRestore() {
@@ -111,6 +111,9 @@ func (c *cluster) acceptRestore() {
 	var offer []string
 	eventually(c.t, settle, "the cluster to ask", func() (bool, string) {
 		stalled := meta.FindStatusCondition(c.get().Status.Conditions, v1alpha1.ConditionStalled)
+		if stalled == nil {
+			return false, "no status"
+		}
 		offer = restoreOffered.FindStringSubmatch(stalled.Message)
 		return offer != nil, stalled.Message
 	})

@@ -84,7 +84,9 @@ func TestLeftoversOfTheFirstInstanceLoseAgainstTheArchive(t *testing.T) {
 
 	s.remove("lsc", "demo", "--cascade=foreground")
 	s.remove(string(corev1.ResourcePersistentVolumeClaims), "demo-2-data", "demo-3-data")
-	c.create(func(lc *v1alpha1.LockstepCluster) { lc.Spec = spec })
+	c.submit(func(lc *v1alpha1.LockstepCluster) { lc.Spec = spec })
+	c.acceptRestore()
+	c.waitReady()
 	mustHaveSomeKeys(t, c.dial("rw"))
 	recovery := c.get().Status.Recovery
 	if recovery == nil || recovery.Phase != v1alpha1.RecoveryRestored {
