@@ -308,7 +308,7 @@ func (w waitFirstWouldLose) explain(wd wording) string {
 			words = append(words, g.inWords(w.best))
 		}
 	}
-	why := fmt.Sprintf("an acknowledged write may be on only %d volumes, and %s", w.holders, strings.Join(words, ", and "))
+	why := fmt.Sprintf("an acknowledged write may be on only %d of the volumes, and %s", w.holders, strings.Join(words, ", and "))
 	if w.restored {
 		why = "the volumes are stale, and " + w.best + " has restored the backup, which lacks the last seconds"
 	}
