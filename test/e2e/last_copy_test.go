@@ -15,7 +15,6 @@ import (
 	"github.com/redis/go-redis/v9"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lockstep-db/lockstep/api/v1alpha1"
@@ -103,23 +102,21 @@ func (c *cluster) archiver() *corev1.Pod {
 	return &list.Items[0]
 }
 
-var restoreOffered = regexp.MustCompile(`the backup.* ` + v1alpha1.AnnotationAcceptLoss + `=(\S+)`)
+var restoreOffered = regexp.MustCompile(`the backup.* ` + v1alpha1.AnnotationAcceptLoss + `=\S+`)
 
 // acceptRestore waits until the cluster offers to restore its backup, and gives the consent.
 func (c *cluster) acceptRestore() {
 	c.t.Helper()
-	var offer []string
+	var offer string
 	eventually(c.t, settle, "the cluster to ask", func() (bool, string) {
 		stalled := meta.FindStatusCondition(c.get().Status.Conditions, v1alpha1.ConditionStalled)
 		if stalled == nil {
 			return false, "no status"
 		}
-		offer = restoreOffered.FindStringSubmatch(stalled.Message)
-		return offer != nil, stalled.Message
+		offer = restoreOffered.FindString(stalled.Message)
+		return offer != "", stalled.Message
 	})
-	c.update(func(lc *v1alpha1.LockstepCluster) {
-		metav1.SetMetaDataAnnotation(&lc.ObjectMeta, v1alpha1.AnnotationAcceptLoss, offer[1])
-	})
+	followAdvice(c.t, offer)
 }
 
 func (c *cluster) loseAllVolumes() {
