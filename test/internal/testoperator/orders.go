@@ -25,49 +25,43 @@ type Orders struct{ API *instance.Client }
 
 // Promote makes the instance the primary.
 func (o Orders) Promote(ctx context.Context, r instance.PromoteRequest) (*instance.Status, error) {
-	if err := o.cite(ctx, &r.BootID, &r.StatusSeq); err != nil {
-		return nil, err
-	}
-	return o.API.Promote(ctx, r)
+	return o.send(ctx, &r.BootID, &r.StatusSeq, func() (*instance.Status, error) { return o.API.Promote(ctx, r) })
 }
 
 // Follow makes it a replica.
 func (o Orders) Follow(ctx context.Context, r instance.FollowRequest) (*instance.Status, error) {
-	if err := o.cite(ctx, &r.BootID, &r.StatusSeq); err != nil {
-		return nil, err
-	}
-	return o.API.Follow(ctx, r)
+	return o.send(ctx, &r.BootID, &r.StatusSeq, func() (*instance.Status, error) { return o.API.Follow(ctx, r) })
 }
 
 // Terms changes the terms of a primary's lease and quorum.
 func (o Orders) Terms(ctx context.Context, r instance.TermsRequest) (*instance.Status, error) {
-	if err := o.cite(ctx, &r.BootID, &r.StatusSeq); err != nil {
-		return nil, err
-	}
-	return o.API.Terms(ctx, r)
+	return o.send(ctx, &r.BootID, &r.StatusSeq, func() (*instance.Status, error) { return o.API.Terms(ctx, r) })
 }
 
 // Handover has a primary stop writes, and wait until its successor has all of them.
 func (o Orders) Handover(ctx context.Context, r instance.HandoverRequest) (*instance.Status, error) {
-	if err := o.cite(ctx, &r.BootID, &r.StatusSeq); err != nil {
-		return nil, err
-	}
-	return o.API.Handover(ctx, r)
+	return o.send(ctx, &r.BootID, &r.StatusSeq, func() (*instance.Status, error) { return o.API.Handover(ctx, r) })
 }
 
 // Grant renews a primary's lease.
 func (o Orders) Grant(ctx context.Context, epoch uint64) (*instance.Status, error) {
 	r := instance.LeaseRequest{Epoch: epoch}
-	if err := o.cite(ctx, &r.BootID, &r.StatusSeq); err != nil {
-		return nil, err
-	}
-	return o.API.Lease(ctx, r)
+	return o.send(ctx, &r.BootID, &r.StatusSeq, func() (*instance.Status, error) { return o.API.Lease(ctx, r) })
 }
 
-func (o Orders) cite(ctx context.Context, bootID *string, seq *uint64) error {
-	st, err := o.API.Status(ctx)
-	if err == nil {
-		*bootID, *seq = st.BootID, st.Seq
+// send cites the newest status in an order. A server that has just been thawed may still show a status from before its
+// freeze, and refuses an order that cites one so old. As the operator does, send then cites the next status.
+func (o Orders) send(ctx context.Context, bootID *string, seq *uint64, order func() (*instance.Status, error)) (*instance.Status, error) {
+	const mostAttempts = 3
+	for attempt := 1; ; attempt++ {
+		cited, err := o.API.Status(ctx)
+		if err != nil {
+			return nil, err
+		}
+		*bootID, *seq = cited.BootID, cited.Seq
+		answer, err := order()
+		if instance.CodeOf(err) != instance.CodeOutdated || attempt == mostAttempts {
+			return answer, err
+		}
 	}
-	return err
 }
