@@ -286,11 +286,15 @@ func TestDiskShutsDownUnderAServerThatRestarts(t *testing.T) {
 func TestDisksAreSlowInARewrite(t *testing.T) {
 	t.Parallel()
 	c := newOnDisks(t, "ext4", v1alpha1.DurabilitySpec{Fsync: "Always"})
-	writer, value := c.connect(), make([]byte, 64<<10)
 	for _, disk := range c.disks {
 		disk.Throttle(5e6, 0)
 	}
+	var writer *respclient.Client
+	value := make([]byte, 64<<10)
 	for i := range 1500 { // the first automatic rewrite begins at 64 MiB
+		if i%100 == 0 { // all writes together can outlast the deadline of one connection
+			writer = c.connect()
+		}
 		rand.Read(value)
 		if err := writer.Do([]string{"SET", fmt.Sprint("key:", i), string(value)}); err != nil {
 			t.Fatalf("write %d: %v", i, err)
