@@ -194,13 +194,19 @@ func awaitLead(ctx context.Context, c *respclient.Client) string {
 }
 
 func (r *Recorder) read(ctx context.Context, t Target) {
+	timeout := serviceTimeout
+	r.Change(func(record *Record) {
+		if record.Episode.Kind.PausesReads() {
+			timeout = longestWait // readHeldTooLong judges the wait
+		}
+	})
 	q := Request{Client: Reader, Sent: r.Now()}
 	conn, err := dialService(ctx, t.Readers)
 	if err == nil {
 		defer conn.Close()
 		c := respclient.New(conn, 4096)
 		if _, err = ask(c, serviceTimeout, "AUTH", t.Password); err == nil {
-			_, err = ask(c, serviceTimeout, "DBSIZE") // needs the data, and no slot
+			_, err = ask(c, timeout, "DBSIZE") // needs the data, and no slot
 		}
 	}
 	if ctx.Err() == nil {

@@ -45,7 +45,7 @@ func Judge(r *Record) []Violation {
 		r.tooMuchLoss, r.needlessLoss, r.unreportedLoss, r.anomaly, r.unheededNotice, r.lossAfterSignal,
 		r.longOutage, r.unfinishedMove,
 		r.waitWithoutCommand, r.commandWithoutEffect,
-		r.hangingRequest, r.lateRequest, r.lockLostForNothing, r.readerError, r.writerTurnedAway,
+		r.hangingRequest, r.lateRequest, r.lockLostForNothing, r.readerError, r.readHeldTooLong, r.writerTurnedAway,
 		r.healthyInOutage, r.flapping, r.needlessFailover,
 	)
 }

@@ -242,6 +242,27 @@ func (r *Record) readerError() *Violation {
 	return nil
 }
 
+// readHeldTooLong finds a read that has waited for longer than the writes have paused, while no instance was impaired.
+func (r *Record) readHeldTooLong() *Violation {
+	if !r.Episode.Kind.PausesReads() {
+		return nil // the readers of other clusters give up after serviceTimeout, which readerError finds
+	}
+	gaps, slack := r.gaps(), serviceTimeout+r.Load.LongestStall
+	for _, q := range r.Requests {
+		if q.Client != Reader || q.Ended-q.Sent <= slack {
+			continue
+		}
+		writesPaused := slices.ContainsFunc(gaps, func(gap span) bool {
+			return min(gap.until, q.Ended)-max(gap.from, q.Sent) >= q.Ended-q.Sent-slack
+		})
+		impairs := func(f Fault) bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }
+		if !writesPaused && !r.anyFault(r.blameBegins(q.Sent, blameLasts), q.Ended, impairs) {
+			return broken(NoHanging, q.Ended, "a read has waited for %s, and the writes have not", seconds(q.Ended-q.Sent))
+		}
+	}
+	return nil
+}
+
 // writerTurnedAway finds a writer that a planned move has sent to a server which refused its write or its connection.
 func (r *Record) writerTurnedAway() *Violation {
 	for _, q := range r.Requests {

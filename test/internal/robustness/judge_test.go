@@ -105,6 +105,8 @@ func TestTheJudge(t *testing.T) {
 	late := Request{Client: AtService, Sent: struck, Ended: 11 * s, Ran: 14 * s, Outcome: Abandoned}
 	lockLost := Request{Client: LockHolder, Sent: 14 * s, Ended: 15 * s, Outcome: Refused}
 	refusedReader := Request{Client: Reader, Sent: 12 * s, Ended: 12 * s, Outcome: Broken}
+	heldRead := Request{Client: Reader, Sent: struck, Ended: struck + 3*s, Outcome: Answered}
+	starved := Fault{Until: 50 * s, Delay: 10 * s}
 
 	for _, tt := range []struct {
 		name   string
@@ -196,6 +198,9 @@ func TestTheJudge(t *testing.T) {
 		{"and after a kill", story("async", s, killed).with(refusedReader), ""},
 		{"and when the primary of stale replicas has exited", story("async", s, deleted, lagging).with(refusedReader), ""},
 		{"but not while that primary waits for a drain", story("async", s, drained, lagging).with(refusedReader), NoHanging},
+		{"a read that waits with the writes of a pair", story("auto-pair", 3*s, switchover, starved).with(heldRead), ""},
+		{"but not for longer", story("auto-pair", s, switchover, starved).with(heldRead), NoHanging},
+		{"and that has to be answered", story("auto-pair", 3*s, switchover, starved).with(refusedReader), NoHanging},
 		{"READONLY in a drain", story("async", s, drained, lagging).with(refusedWriter), NoHanging},
 		{"and in a failover", story("async", s, killed).with(refusedWriter), ""},
 

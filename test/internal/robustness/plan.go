@@ -130,6 +130,10 @@ func (k Kind) NeedsReplicas() bool { return k.Quorum || k.MaxLoss > 0 }
 // KeepsWrites reports whether each reply waits until the write is safe from a failover.
 func (k Kind) KeepsWrites() bool { return k.Auto || k.Quorum }
 
+// PausesReads reports whether a change of primary pauses reads as it does writes. A new primary that keeps writes answers no read
+// until a replica follows, and a pair has no other replica for the readers.
+func (k Kind) PausesReads() bool { return k.KeepsWrites() && k.Instances == 2 }
+
 // Episode is one event in one condition.
 type Episode struct {
 	Condition, Event string
