@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lockstep-db/lockstep/internal/archive/control"
+	"github.com/lockstep-db/lockstep/internal/archive/uplink"
 	"github.com/lockstep-db/lockstep/internal/trial"
 	"github.com/lockstep-db/lockstep/server/data/command"
 	"github.com/lockstep-db/lockstep/server/net/resp"
@@ -79,6 +80,8 @@ func tryUnderRandomCommands(t *testing.T, peer string, seed uint64) {
 	go func() {
 		reports <- trial.Run(t.Context(), trial.Options{
 			Source: control.Source{Address: source.Addr()}, For: time.Hour, Interrupts: interrupts, Progress: following,
+			// The trial may look at the source just when evictSome has lowered its maxmemory.
+			Consent: uplink.Consent{AllowFull: evicts},
 		})
 	}()
 	for followed := 0; len(reports) == 0; {
