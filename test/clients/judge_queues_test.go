@@ -34,13 +34,15 @@ const (
 	libraryTimeout = 5
 	// workerHangs is far longer than any fault.
 	workerHangs = 30 * time.Second
-	// queueRests is after how long without a job a queue counts as empty, although jobs are missing.
+	// queueRests is after how long without a job the worker of an empty queue counts as done, although jobs are missing.
 	queueRests = 8 * time.Second
 )
 
 // library is how to run the programs of a job queue.
 type library struct {
 	producer, worker []string
+	// waiting is the list of the jobs that no worker has taken yet.
+	waiting string
 	// parked is a command that counts the jobs which the library delivers again if their worker has not finished them.
 	parked []any
 }
@@ -49,11 +51,17 @@ func startQueues(t *testing.T, address string) map[string]application {
 	ruby, python := must[string](t, "find the job")(filepath.Abs("ruby/jobs.rb")), pythonWith(t, "redis", "celery")
 	node := nodeScript(t, "jobs.mjs")
 	libraries := map[string]library{
-		"Sidekiq": {[]string{require(t, "ruby"), ruby}, []string{require(t, "sidekiq"), "-r", ruby}, nil},
-		"Celery": { // by default a worker has a process for each processor
-			[]string{python, "-m", "jobs"}, []string{python, "-m", "celery", "-A", "jobs", "worker", "-c", "2"}, []any{"HLEN", "unacked"},
+		"Sidekiq": {
+			producer: []string{require(t, "ruby"), ruby}, worker: []string{require(t, "sidekiq"), "-r", ruby}, waiting: "queue:default",
 		},
-		"BullMQ": {[]string{"node", node}, []string{"node", node, "work"}, []any{"LLEN", "bull:jobs:active"}},
+		"Celery": { // by default a worker has a process for each processor
+			producer: []string{python, "-m", "jobs"}, worker: []string{python, "-m", "celery", "-A", "jobs", "worker", "-c", "2"},
+			waiting: "celery", parked: []any{"HLEN", "unacked"},
+		},
+		"BullMQ": {
+			producer: []string{"node", node}, worker: []string{"node", node, "work"},
+			waiting: "bull:jobs:wait", parked: []any{"LLEN", "bull:jobs:active"},
+		},
 	}
 	apps := map[string]application{}
 	for name, l := range libraries {
@@ -74,7 +82,6 @@ type queue struct {
 	adding  *rig.Process // the producer
 
 	ended, hung atomic.Int64 // workers
-	finishing   atomic.Bool
 }
 
 func startQueue(t *testing.T, name string, l library, address string) *queue {
@@ -123,7 +130,7 @@ func (q *queue) supervise(ctx context.Context) {
 	}
 }
 
-// watch returns when a worker has ended, or has run jobs and then none for workerHangs, as a liveness probe would notice.
+// watch returns when a worker has ended, or has left jobs undone for workerHangs, as a liveness probe would notice.
 func (q *queue) watch(ctx context.Context, worker *rig.Process) {
 	jobs, probe := q.progress(), time.NewTicker(time.Second)
 	defer probe.Stop()
@@ -136,7 +143,8 @@ func (q *queue) watch(ctx context.Context, worker *rig.Process) {
 			return
 		case <-probe.C:
 		}
-		if now := q.progress(); now > jobs || q.finishing.Load() {
+		hasRunAllJobs := !lastJob.IsZero() && q.count().lost == 0
+		if now := q.progress(); now > jobs || hasRunAllJobs {
 			jobs, lastJob = now, time.Now()
 		}
 	}
@@ -146,7 +154,6 @@ func (q *queue) watch(ctx context.Context, worker *rig.Process) {
 func (q *queue) progress() int { return strings.Count(q.lines.String(), "ran ") }
 
 func (q *queue) finish() harm {
-	q.finishing.Store(true)
 	if err := os.WriteFile(filepath.Join(q.dir, "finish"), nil, 0o600); err != nil {
 		q.t.Error(err)
 	}
@@ -155,22 +162,44 @@ func (q *queue) finish() harm {
 	case <-time.After(limit):
 		q.t.Errorf("the producer of %s does not end", q.name)
 	}
-	for moves := true; moves && q.count().lost > 0; {
-		before := q.progress()
-		moves = within(queueRests, func() bool { return q.progress() > before })
-	}
+	q.drain()
 	h := q.count()
 	if q.parked != nil && h.lost > 0 {
-		client := redis.NewClient(&redis.Options{Addr: q.address})
-		parked, err := client.Do(q.t.Context(), q.parked...).Int()
-		_ = client.Close() // the answer is there
-		if err != nil {
-			q.t.Errorf("count the parked jobs of %s: %v", q.name, err)
-		}
-		h.parked = min(parked, h.lost)
+		h.parked = min(q.ask(q.parked...), h.lost)
 	}
 	h.lost, h.ended, h.hung = h.lost-h.parked, int(q.ended.Load()), int(q.hung.Load())
 	return h
+}
+
+// drain returns when every job has run, or when the queue is empty and the worker rests.
+// A job that still waits is not lost: its worker may be starting again.
+func (q *queue) drain() {
+	for lastJob := time.Now(); q.count().lost > 0; {
+		before := q.progress()
+		if within(queueRests, func() bool { return q.progress() > before }) {
+			lastJob = time.Now()
+			continue
+		}
+		waiting := q.ask("LLEN", q.waiting)
+		if waiting == 0 {
+			return
+		}
+		if time.Since(lastJob) > 2*workerHangs {
+			q.t.Errorf("no worker of %s takes the %d jobs that wait", q.name, waiting)
+			return
+		}
+	}
+}
+
+// ask returns the server's answer to a command that counts jobs.
+func (q *queue) ask(command ...any) int {
+	client := redis.NewClient(&redis.Options{Addr: q.address})
+	jobs, err := client.Do(q.t.Context(), command...).Int()
+	_ = client.Close() // the answer is there
+	if err != nil {
+		q.t.Errorf("count the jobs of %s with %v: %v", q.name, command, err)
+	}
+	return jobs
 }
 
 // count judges the lines so far.
