@@ -246,10 +246,11 @@ func TestGrownClusterIsUpgraded(t *testing.T) {
 	c := newCluster(t, "grown", asInTheREADME(t))
 	g := c.grower()
 	succeed(t, g.growTo(400, 5))
-	eventually(t, settle, "all that volumes of 2Gi hold", func() (bool, string) {
+	eventually(t, settle, "two steps of growth", func() (bool, string) {
 		size := c.get().Status.Size
-		return size.ReachedBytes == 960*mebi, fmt.Sprintf("%+v", size)
+		return size.ReachedBytes == 1152*mebi, fmt.Sprintf("%+v", size)
 	})
+	c.waitLimit("1152Mi", 800)
 	claims := c.claimUIDs()
 	writer := chaos.Start(t.Context(), c.service("rw"), chaos.Options{Password: c.password(), Prefix: c.name})
 	c.waitWrites(writer, steady)
@@ -267,7 +268,7 @@ func TestGrownClusterIsUpgraded(t *testing.T) {
 	if strings.Contains(fmt.Sprint(history.Errors), "OOM") {
 		t.Error("writes were refused for lack of memory")
 	}
-	c.waitLimit("960Mi", 655)
+	c.waitLimit("1152Mi", 800)
 	if now := c.claimUIDs(); !slices.Equal(now, claims) || len(c.events("MemoryFull")) > 0 {
 		t.Errorf("the claims were %v, and are %v; events: %v", claims, now, c.events("MemoryFull"))
 	}
