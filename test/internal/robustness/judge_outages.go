@@ -222,6 +222,9 @@ func (r *Record) lockLostForNothing() *Violation {
 	return nil
 }
 
+// excusesReader reports whether a fault has impaired an instance without warning, so that a read may fail or wait.
+func (f Fault) excusesReader() bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }
+
 // readerError finds a reader that has failed while nothing but a planned move was going on.
 func (r *Record) readerError() *Violation {
 	for _, q := range r.Requests {
@@ -233,7 +236,8 @@ func (r *Record) readerError() *Violation {
 			// No instance serves data that is older than StaleAfter, so readers of such replicas depend on the primary.
 			allMayBeStale := len(f.Lags) >= len(r.Instances)-1 && q.Ended-f.From > instance.StaleAfter
 			lacksFreshData := allMayBeStale && r.mayLackPrimary(r.blameBegins(q.Sent, blameLasts), q.Ended)
-			return !f.Planned && (f.Silences || len(f.Impairs) > 0 || (len(f.Lags) > 0 && (isStale || lacksFreshData)))
+			lagExplains := !f.Planned && len(f.Lags) > 0 && (isStale || lacksFreshData)
+			return f.excusesReader() || lagExplains
 		}
 		if !r.anyFault(r.blameBegins(q.Sent, blameLasts), q.Ended, isCause) {
 			return broken(NoHanging, q.Ended, "a reader got an error, although no instance was impaired: %s", q.Error)
@@ -255,8 +259,7 @@ func (r *Record) readHeldTooLong() *Violation {
 		writesPaused := slices.ContainsFunc(gaps, func(gap span) bool {
 			return min(gap.until, q.Ended)-max(gap.from, q.Sent) >= q.Ended-q.Sent-slack
 		})
-		impairs := func(f Fault) bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }
-		if !writesPaused && !r.anyFault(r.blameBegins(q.Sent, blameLasts), q.Ended, impairs) {
+		if !writesPaused && !r.anyFault(r.blameBegins(q.Sent, blameLasts), q.Ended, Fault.excusesReader) {
 			return broken(NoHanging, q.Ended, "a read has waited for %s, and the writes have not", seconds(q.Ended-q.Sent))
 		}
 	}
