@@ -84,16 +84,26 @@ func (c onDisks) shutDownDiskOfPrimary(primary string) {
 	c.anotherLeads(primary)
 }
 
+// A patientClient gives each request its own deadline, because all writes to a slow disk together can outlast one.
+type patientClient struct{ client *respclient.Client }
+
+func (p patientClient) Do(commands ...[]string) error {
+	if err := p.client.Conn.SetDeadline(time.Now().Add(patience)); err != nil {
+		return err
+	}
+	return p.client.Do(commands...)
+}
+
 // connect returns a client of the primary, whose requests may take long.
-func (c onDisks) connect() *respclient.Client {
+func (c onDisks) connect() patientClient {
 	c.t.Helper()
 	conn, err := net.Dial("tcp", c.primaryAddress())
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	c.t.Cleanup(func() { _ = conn.Close() })
-	writer := respclient.New(conn, 4096)
-	if err := errors.Join(conn.SetDeadline(time.Now().Add(patience)), writer.Do([]string{"AUTH", "default", c.password()})); err != nil {
+	writer := patientClient{respclient.New(conn, 4096)}
+	if err := writer.Do([]string{"AUTH", "default", c.password()}); err != nil {
 		c.t.Fatal(err)
 	}
 	return writer
@@ -286,15 +296,11 @@ func TestDiskShutsDownUnderAServerThatRestarts(t *testing.T) {
 func TestDisksAreSlowInARewrite(t *testing.T) {
 	t.Parallel()
 	c := newOnDisks(t, "ext4", v1alpha1.DurabilitySpec{Fsync: "Always"})
+	writer, value := c.connect(), make([]byte, 64<<10)
 	for _, disk := range c.disks {
 		disk.Throttle(5e6, 0)
 	}
-	var writer *respclient.Client
-	value := make([]byte, 64<<10)
 	for i := range 1500 { // the first automatic rewrite begins at 64 MiB
-		if i%100 == 0 { // all writes together can outlast the deadline of one connection
-			writer = c.connect()
-		}
 		rand.Read(value)
 		if err := writer.Do([]string{"SET", fmt.Sprint("key:", i), string(value)}); err != nil {
 			t.Fatalf("write %d: %v", i, err)

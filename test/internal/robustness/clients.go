@@ -50,7 +50,8 @@ func (r *Recorder) RunClients(ctx context.Context, t Target) (stop func()) {
 		},
 	}
 	running.Go(func() { repeat(ctx, retryPause, w.session) })
-	running.Go(func() { repeat(ctx, 2*retryPause, func(ctx context.Context) { r.read(ctx, t) }) })
+	readTimeout := r.readTimeout()
+	running.Go(func() { repeat(ctx, 2*retryPause, func(ctx context.Context) { r.read(ctx, t, readTimeout) }) })
 	running.Go(func() { r.holdLock(ctx, t) })
 	return func() {
 		cancel()
@@ -193,13 +194,17 @@ func awaitLead(ctx context.Context, c *respclient.Client) string {
 	return ""
 }
 
-func (r *Recorder) read(ctx context.Context, t Target) {
-	timeout := serviceTimeout
-	r.Change(func(record *Record) {
-		if record.Episode.Kind.PausesReads() {
-			timeout = longestWait // readHeldTooLong judges the wait
-		}
-	})
+// readTimeout returns how long the reader waits for an answer.
+func (r *Recorder) readTimeout() time.Duration {
+	var kind Kind
+	r.Change(func(record *Record) { kind = record.Episode.Kind })
+	if kind.PausesReads() {
+		return longestWait // readHeldTooLong judges the wait
+	}
+	return serviceTimeout
+}
+
+func (r *Recorder) read(ctx context.Context, t Target, timeout time.Duration) {
 	q := Request{Client: Reader, Sent: r.Now()}
 	conn, err := dialService(ctx, t.Readers)
 	if err == nil {
