@@ -181,10 +181,18 @@ func (r *Record) mayAwaitReplicas(q Request) bool {
 	return waits && r.anyFault(q.Ended-longestWait, q.Ended, impairsReplica)
 }
 
+// mayAwaitNewPod reports whether a write may have run just as an update restarted the only replica of a pair, and has waited no longer
+// than a pod takes to start.
+func (r *Record) mayAwaitNewPod(q Request) bool {
+	hasNoSpare := r.Episode.Kind.NeedsReplicas() && r.Episode.Kind.Instances == 2
+	isPlanned := r.anyFault(q.Sent, q.Sent, func(f Fault) bool { return f.Planned })
+	return hasNoSpare && isPlanned && q.Ended-q.Sent <= r.podStart()+r.Load.LongestStall
+}
+
 func (r *Record) hangingRequest() *Violation {
 	for _, q := range r.Requests {
 		isLong := q.Client == AtInstance && q.Ended-q.Sent > longestWait+r.Load.LongestStall
-		if isLong && !r.silenced(q.Sent, q.Ended) && !r.mayAwaitReplicas(q) {
+		if isLong && !r.silenced(q.Sent, q.Ended) && !r.mayAwaitReplicas(q) && !r.mayAwaitNewPod(q) {
 			return broken(NoHanging, q.Ended, "a client of %s got neither a reply nor a close for %s", q.Instance, seconds(q.Ended-q.Sent))
 		}
 	}

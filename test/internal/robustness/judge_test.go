@@ -80,6 +80,7 @@ func TestTheJudge(t *testing.T) {
 	full := Fault{From: struck, Until: 50 * s, FillsMemory: true}
 	deleted := Fault{From: struck, Until: 50 * s, Planned: true, Impairs: []string{"a"}, Effect: Evicted}
 	slowServices := Fault{Until: 50 * s, RoutingDelay: 10 * s}
+	slowVolumes := Fault{Until: 50 * s, StartDelay: 30 * s}
 	announced := Fault{From: 30 * s, Until: 30 * s, Notice: 20 * s, Impairs: []string{"a", "c"}, Effect: PoweredOff}
 	poweredOff := func(instances ...string) Fault {
 		return Fault{From: struck, Until: struck + 2*s, Impairs: instances, Effect: PoweredOff}
@@ -188,6 +189,9 @@ func TestTheJudge(t *testing.T) {
 
 		{"a request without an end", story("async", s, killed).with(hanging), NoHanging},
 		{"which a frozen process cannot end", story("async", s, frozen).with(hanging), ""},
+		{"a write that waits for the new pod of its only replica", story("max-loss-pair", s, switchover, slowVolumes).with(hanging), ""},
+		{"but not for longer than a pod takes", story("max-loss-pair", s, switchover).with(hanging), NoHanging},
+		{"and not beside another replica", story("max-loss", s, switchover, slowVolumes).with(hanging), NoHanging},
 		{"a write that outlives its client", story("async", 0, full).with(late), NoHanging},
 		{"in the socket of a frozen process", story("async", s, frozen).with(late), ""},
 		{"a lock that waits for memory", story("async", 0, full).with(lockLost), NoHanging},

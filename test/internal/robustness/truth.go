@@ -44,10 +44,19 @@ func (r *Record) aftermath(f Fault, w span, podStart time.Duration) time.Duratio
 	return podStart
 }
 
+// podStart returns how long a new pod's server may take to start, with what the faults add.
+func (r *Record) podStart() time.Duration {
+	start := podStart
+	for _, f := range r.Faults {
+		start += f.StartDelay
+	}
+	return start
+}
+
 // truth returns the state of the cluster with every fault that was in force during a span. lastWrite is when the primary's writes end.
 func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 	kind, primary := r.Episode.Kind, r.primaryAt(w.from)
-	state := oracle.State{Lease: kind.Lease, MaxLoss: kind.MaxLoss, PodStart: podStart, Leads: !r.statusAt(w.from).Electing}
+	state := oracle.State{Lease: kind.Lease, MaxLoss: kind.MaxLoss, PodStart: r.podStart(), Leads: !r.statusAt(w.from).Electing}
 	if kind.NeedsReplicas() {
 		state.MinSync = len(r.Instances) / 2
 	}
@@ -56,9 +65,6 @@ func (r *Record) truth(w span, lastWrite time.Duration) oracle.State {
 	}
 	if kind.Ephemeral {
 		state.HandOn = gracePeriod
-	}
-	for _, f := range r.Faults {
-		state.PodStart += f.StartDelay
 	}
 	names := slices.Insert(slices.DeleteFunc(slices.Clone(r.Instances), func(name string) bool { return name == primary }), 0, primary)
 	for _, name := range names {
