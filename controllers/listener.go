@@ -44,7 +44,7 @@ func (l *listener) share() { l.statuses.giveAway(l.View.Status, l.View.LastBoot)
 // aim points a listener at a target. The caller holds the mutex.
 func (f *Fleet) aim(l *listener, target Target) {
 	l.silence = target.Silence
-	if moved := l.SetPod(failover.Pod{UID: target.PodUID, IP: target.IP}, l.stop != nil, f.now()); moved {
+	if redial := l.SetPod(failover.Pod{UID: target.PodUID, IP: target.IP}, l.stop != nil, f.now()); redial {
 		f.silenceListener(l)
 	}
 	f.listen(l)

@@ -40,7 +40,7 @@ func (o *operator) aim(members []decide.Member) {
 			c = &contact{}
 			o.contacts[m.Name] = c
 		}
-		if moved := c.SetPod(failover.Pod{UID: m.Pod.UID, IP: m.Pod.IP}, c.stream != nil, o.Now()); moved {
+		if redial := c.SetPod(failover.Pod{UID: m.Pod.UID, IP: m.Pod.IP}, c.stream != nil, o.Now()); redial {
 			c.stream, c.gone = nil, false
 		}
 	}

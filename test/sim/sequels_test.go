@@ -283,6 +283,31 @@ func replacedWhileCutOff(seed uint64) *world {
 	return w
 }
 
+// nextLeaderMissesARestart has the primary restart and lead again, out of reach of the operator that leads next. That operator's
+// last status is from another process, but from an earlier one.
+func nextLeaderMissesARestart(seed uint64) *world {
+	w := newLaggingWorld(seed, mutation{})
+	defer w.end()
+	w.smooth = true
+	w.api.change(func(c *v1alpha1.LockstepCluster) { c.Spec.Failover.LeaseDuration.Duration = 5 * time.Second }) // to outlast a takeover
+	w.run(w.now + time.Second)
+	primary, leader, epoch := w.clients.primary, w.leader(), w.clients.epoch
+	for _, p := range w.processes() {
+		if p.name != primary.name && p.name != leader.name {
+			w.cutPair(p.name, primary.name, time.Minute)
+		}
+	}
+	w.run(w.now + time.Second) // the primary gets ahead of its replicas
+	primary.crash(servertest.Kill)
+	primary.start()
+	for deadline := w.now + 30*time.Second; (w.clients.epoch == epoch || !primary.takesWrites()) && w.now < deadline; {
+		w.run(w.now + time.Millisecond)
+	}
+	leader.terminate()
+	w.run(w.now + 10*time.Second)
+	return w
+}
+
 // lastHoldersFail has one replica fall behind by a moment. Then the primary loses its power, and the other replica its volume, so
 // that the last acknowledged writes are gone.
 func lastHoldersFail(seed uint64) *world {
@@ -383,6 +408,7 @@ func TestOneFaultAfterAnother(t *testing.T) {
 		"the last voter loses its node": lastVoterLosesItsNode, "the primary returns empty": primaryReturnsEmpty,
 		"the storage fails again": storageFailsAgain, "all crash around a promotion": allCrashAroundAPromotion,
 		"a disk keeps failing": diskKeepsFailing, "the leader changes between faults": leaderChangesBetweenFaults,
+		"the next leader misses a restart": nextLeaderMissesARestart,
 	}
 	for _, name := range sortedKeys(stories) {
 		t.Run(name, func(t *testing.T) { playSeeds(t, *sequelSeeds, stories[name]) })

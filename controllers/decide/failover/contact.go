@@ -25,13 +25,16 @@ type Contact struct {
 	// podUnheard is true while no status has come from the current pod. View.Status is then from an earlier pod, and may
 	// describe another volume.
 	podUnheard bool
-	// podChangedAt is when the current pod was first seen.
+	// podChangedAt is when the current pod was first seen, or was dialed anew for the sake of the succession.
 	podChangedAt time.Time
 	// peers are the UIDs of the cluster's other running pods. The list is kept only for a primary, and is nil until the
 	// instance is first observed as the primary.
 	peers []string
 	// peerLeftAt is when a pod in peers was last found to run no longer, or else when peers was first filled.
 	peerLeftAt time.Time
+	// chosenBoot is the last process of the instance that the cluster's status has named as the primary.
+	chosenBoot string
+	succession succession
 }
 
 // Pod identifies the pod in which an instance runs. The zero value means that the instance has no pod.
@@ -43,25 +46,31 @@ func (c *Contact) IP() string { return c.pod.IP }
 // ViewIn returns the view for a decision in the given epoch. A fence request of another epoch does not count as tried.
 func (c *Contact) ViewIn(epoch uint64) decide.View {
 	view := c.View
+	if c.succession != inOrder {
+		view = withoutProcess(view)
+	}
 	if c.fenceEpoch != epoch {
 		view.FenceTriedAt = time.Time{}
 	}
 	return view
 }
 
-// SetPod records the instance's current pod, and reports whether the pod has changed. After a change, the host must close
-// the status stream to the previous pod. listening says whether the host has such a stream, or is dialing one.
+// SetPod records the instance's current pod, and reports whether the host must close its status stream: the pod has changed, or
+// the stream may be that of a process before the primary's. listening says whether the host has a stream, or is dialing one.
 //
 // A force-deleted pod vanishes from the API server while its server still runs, and that server may still accept writes.
 // So a missing pod does not count as a change while the stream is open, and View.Outlives keeps the address.
-func (c *Contact) SetPod(pod Pod, listening bool, now time.Time) (changed bool) {
+func (c *Contact) SetPod(pod Pod, listening bool, now time.Time) (redial bool) {
 	serverOutlivesPod := pod == (Pod{}) && listening && c.View.Open()
 	if serverOutlivesPod {
 		c.View.Outlives, c.pod.UID = c.pod.IP, ""
 		return false
 	}
-	changed = pod != c.pod
-	if changed {
+	redial = pod != c.pod
+	if c.succession == mayPrecede {
+		redial, c.succession = true, redialed
+	}
+	if redial {
 		c.pod, c.podUnheard, c.podChangedAt = pod, true, now
 		c.View.Failure, c.View.Outlives, c.View.NoNodeAt = "", "", time.Time{}
 		if c.View.Open() {
@@ -71,7 +80,7 @@ func (c *Contact) SetPod(pod Pod, listening bool, now time.Time) (changed bool) 
 	if pod.IP != "" && c.View.TryingSince.IsZero() {
 		c.View.TryingSince = now
 	}
-	return changed
+	return redial
 }
 
 // Stream records a status that has arrived on the instance's status stream, and marks the stream as open. The result is
@@ -119,6 +128,7 @@ func (c *Contact) recordStatus(st *instance.Status, madeAfter, now time.Time) bo
 		v.LastBootExit, v.AskedAt = v.Exit, time.Time{}
 		v.Container, v.Followed, v.LeaseTold, v.SyncTold, v.LinkDown, v.Peak = "", nil, 0, decide.ToldSync{}, decide.LinkDown{}, decide.PeakRate{}
 	}
+	c.recordSuccession(st.BootID)
 	if c.podUnheard {
 		c.podUnheard, v.FenceTriedAt = false, time.Time{} // the new pod was never fenced, so a fence is due at once
 	}

@@ -191,7 +191,8 @@ func (d Driver) addLeaseBounds(obs *decide.Observation) {
 	self.GrantedFrom = d.Host.Grants().From()
 	// Any replica's acknowledgements renew the primary's lease, but an election ignores a non-voting replica as soon as
 	// its pod is gone. So the departure of a pod counts like a grant at that moment.
-	d.Host.Note(leaseHolder(d.Cluster), func(c *Contact) {
+	primary, _ := leaseHolder(d.Cluster)
+	d.Host.Note(primary, func(c *Contact) {
 		if c.peerLeftAt.After(self.GrantedFrom) {
 			self.GrantedFrom = c.peerLeftAt
 		}

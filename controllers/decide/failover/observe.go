@@ -23,8 +23,11 @@ func Observe(
 	if f := c.Status.Failover; f.Electing() && f.From != "" {
 		contacts.Note(f.From, func(old *Contact) { old.recordElection(uint64(f.FromEpoch), now) })
 	}
-	primary := leaseHolder(c)
-	contacts.Note(primary, func(contact *Contact) { contact.recordPeers(primary, members, now) })
+	primary, boot := leaseHolder(c)
+	contacts.Note(primary, func(contact *Contact) {
+		contact.recordPeers(primary, members, now)
+		contact.recordChoice(boot, now)
+	})
 	views := contacts.Views(uint64(c.Status.Epoch))
 	for i := range members {
 		m := &members[i]
@@ -40,13 +43,13 @@ func Observe(
 	return decide.Observation{At: began, Members: members}
 }
 
-// leaseHolder names the instance that may hold a lease: the primary or, during an election, the old primary. The name is
-// empty if the cluster has neither.
-func leaseHolder(c *v1alpha1.LockstepCluster) string {
+// leaseHolder names the instance that may hold a lease, and its process: the primary or, during an election, the old primary.
+// The name is empty if the cluster has neither.
+func leaseHolder(c *v1alpha1.LockstepCluster) (name, boot string) {
 	if f := c.Status.Failover; f.Electing() {
-		return f.From
+		return f.From, f.FromBootID
 	}
-	return c.Status.Primary
+	return c.Status.Primary, c.Status.PrimaryBootID
 }
 
 // recordContainer records, once for each server process, the container in which the process runs. When the kubelet later
