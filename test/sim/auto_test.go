@@ -99,12 +99,10 @@ func (w *world) isExcusedInAuto(lost []int, epoch uint64) bool {
 }
 
 // giveUpAtCommit applies a person's consent to the writes that the chosen instance lacks. They stay given up if that instance ends
-// before its promotion. Mode Auto then need not ask again, and the consent covers no other write.
+// before its promotion. The operator then need not ask again, and the consent covers no other write.
 func (w *world) giveUpAtCommit(chosen *server) {
-	if w.mutation.auto {
-		c := &w.clients
-		c.answered = missing(c.answered, missing(c.answered, chosen.held()))
-	}
+	c := &w.clients
+	c.answered = missing(c.answered, missing(c.answered, chosen.held()))
 }
 
 // targetStored lets a change between "with replicas" and "alone" often meet with a second fault, at any step of that change.

@@ -277,7 +277,7 @@ func staleReplicas(seed uint64) *world {
 		}
 		// The margin covers a status that takes long to reach the operator.
 		old := slices.DeleteFunc(slices.Clone(primary.writes), func(write int) bool {
-			return w.now-w.times.made[write] < instance.StaleAfter+3*time.Second
+			return w.now-w.times.made[write] < instance.StaleAfter+3*time.Second || slices.Contains(primary.untimed, write)
 		})
 		primary.disk.loadTime = w.upTo(30 * time.Second)
 		w.loseServer(primary, w.upTo(6*time.Second), true)

@@ -87,3 +87,8 @@ func TestWatermarksStopOnlyElectionsThatWouldLoseWrites(t *testing.T) {
 	}
 	catch(t, []mutation{{name: "a volume that has gone back is believed", quorum: true, rollsBack: true, wrong: withoutWatermarks}})
 }
+
+// In this seed a person accepts a loss, and the chosen instance ends before its promotion.
+func TestAConsentOutlastsTheChosenInstance(t *testing.T) {
+	playSeeds(t, 1, func(uint64) *world { return run(17, mutation{quorum: true, rollsBack: true}) })
+}
