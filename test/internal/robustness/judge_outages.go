@@ -233,6 +233,12 @@ func (r *Record) lockLostForNothing() *Violation {
 // excusesReader reports whether a fault has impaired an instance without warning, so that a read may fail or wait.
 func (f Fault) excusesReader() bool { return !f.Planned && (f.Silences || len(f.Impairs) > 0) }
 
+// pausedUntilStale reports whether writes have paused for so long at a moment that no replica can show its data to be fresh. A
+// replica's last proof may be a second older than the last write.
+func (r *Record) pausedUntilStale(at time.Duration) bool {
+	return slices.ContainsFunc(r.gaps(), func(gap span) bool { return at >= gap.from+instance.StaleAfter-time.Second && at <= gap.until })
+}
+
 // readerError finds a reader that has failed while nothing but a planned move was going on.
 func (r *Record) readerError() *Violation {
 	for _, q := range r.Requests {
@@ -240,6 +246,9 @@ func (r *Record) readerError() *Violation {
 			continue
 		}
 		isStale := strings.HasPrefix(q.Error, "MASTERDOWN") // a replica that lags refuses reads before the Service has dropped it
+		if isStale && r.pausedUntilStale(q.Ended) {
+			continue // longOutage judges the pause
+		}
 		isCause := func(f Fault) bool {
 			// No instance serves data that is older than StaleAfter, so readers of such replicas depend on the primary.
 			allMayBeStale := len(f.Lags) >= len(r.Instances)-1 && q.Ended-f.From > instance.StaleAfter

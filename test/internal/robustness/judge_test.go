@@ -106,6 +106,7 @@ func TestTheJudge(t *testing.T) {
 	late := Request{Client: AtService, Sent: struck, Ended: 11 * s, Ran: 14 * s, Outcome: Abandoned}
 	lockLost := Request{Client: LockHolder, Sent: 14 * s, Ended: 15 * s, Outcome: Refused}
 	refusedReader := Request{Client: Reader, Sent: 12 * s, Ended: 12 * s, Outcome: Broken}
+	staleReader := Request{Client: Reader, Sent: struck + 10*s, Ended: struck + 10*s, Outcome: Refused, Error: "MASTERDOWN"}
 	heldRead := Request{Client: Reader, Sent: struck, Ended: struck + 3*s, Outcome: Answered}
 	starved := Fault{Until: 50 * s, Delay: 10 * s}
 
@@ -202,6 +203,8 @@ func TestTheJudge(t *testing.T) {
 		{"and after a kill", story("async", s, killed).with(refusedReader), ""},
 		{"and when the primary of stale replicas has exited", story("async", s, deleted, lagging).with(refusedReader), ""},
 		{"but not while that primary waits for a drain", story("async", s, drained, lagging).with(refusedReader), NoHanging},
+		{"replicas that go stale in a slow switchover", story("auto", 11*s, switchover, starved).with(staleReader), ""},
+		{"but not after a quicker one", story("auto", 8*s, switchover, starved).with(staleReader), NoHanging},
 		{"a read that waits with the writes of a pair", story("auto-pair", 3*s, switchover, starved).with(heldRead), ""},
 		{"but not for longer", story("auto-pair", s, switchover, starved).with(heldRead), NoHanging},
 		{"and that has to be answered", story("auto-pair", 3*s, switchover, starved).with(refusedReader), NoHanging},
