@@ -17,13 +17,28 @@ func unfitForFloor(st *instance.Status, floor int64) Standing {
 	if floor == 0 || floor == instance.FloorUnassigned {
 		return "" // no instance reaches FloorUnassigned, so no instance is worth waiting for
 	}
-	if st.Shard == nil {
-		return StandingBelowFloor
-	}
-	if ledger, err := slots.ParseLedger(st.Shard.Ledger); err != nil || int64(ledger.Position()) < floor {
+	if ledgerPosition(st) < floor {
 		return StandingBelowFloor
 	}
 	return ""
+}
+
+// ledgerPosition returns how far an instance's ledger has come; 0 if the instance reports none.
+func ledgerPosition(st *instance.Status) int64 {
+	if st.Shard == nil {
+		return 0
+	}
+	ledger, err := slots.ParseLedger(st.Shard.Ledger)
+	if err != nil {
+		return 0
+	}
+	return int64(ledger.Position())
+}
+
+// hadNoSlots reports whether the cluster is a shard that has never served, by the last status of its old primary. The missing floor
+// alone does not show that: a shard serves before its first floor is stored, and a restored etcd may lack the floor.
+func (ds dataSource) hadNoSlots(last *instance.Status) bool {
+	return ds.cluster.AwaitsFirstSlots() && last != nil && ledgerPosition(last) == 0
 }
 
 // withAnyLedger returns the ballot without the floor, so that an instance with any ledger can win.

@@ -43,7 +43,7 @@ func (ds dataSource) startsEmptyByConsent() bool {
 	old, _ := ds.obs.Member(ds.facts.oldPrimary().Name)
 	st := old.View.Status
 	wasEmpty := st != nil && st.InstanceID == ds.facts.oldPrimary().InstanceID && st.Intact && !old.View.rolledBack(ds.lineage)
-	hadData := !wasEmpty && !ds.cluster.AwaitsFirstSlots()
+	hadData := !wasEmpty && !ds.hadNoSlots(lastStatusOf(old.View, ds.facts.oldPrimary().BootID))
 	getsDataBack := ds.facts.followsOrigin() || ds.healsFromArchive()
 	return hadData && !getsDataBack && !ds.cluster.Spec.Storage.Ephemeral && !ds.facts.saidToStartEmpty()
 }

@@ -256,8 +256,10 @@ func TestShardsKeepTheirInvariants(t *testing.T) {
 
 func TestShardHistoriesThatOnceLostData(t *testing.T) {
 	for seed, story := range map[uint64]string{
+		109:  "a shard loses its volume between its first slots and its first floor",
 		193:  "a restored resource takes its own volumes for foreign data, beside an archive that has more",
 		819:  "an outdated status of a move's source begins a repair",
+		1322: "etcd goes back to before a shard's first floor, and the shard loses its volume",
 		3065: "etcd goes back to the middle of a promotion, and the replica has more than the primary",
 		6964: "etcd goes back to the middle of a restore, and an empty instance has to restore again",
 		7559: "etcd goes back to the middle of a restore, and the same instance has to restore again",
