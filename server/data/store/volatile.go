@@ -11,6 +11,9 @@ type volatileIndex struct {
 	count    int
 	room     int // places that may have pages: count or more, and a multiple of dropIndexes
 	unswept  int // places that the present sweep has yet to pass
+
+	sweptAt int64  // when the present or the last sweep began, in Unix milliseconds
+	horizon uint64 // how far ahead a hint may be for the present sweep to believe it
 }
 
 const (

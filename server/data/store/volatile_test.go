@@ -139,3 +139,20 @@ func TestASweepFindsAKeyWhoseLifeWasExtendedForWeeks(t *testing.T) {
 		}
 	}
 }
+
+// A key whose time was almost a whole number of rounds ago stayed in memory for hours, because its hint seemed to lie ahead.
+func TestASweepFindsAKeyThatExpiredRoundsAgo(t *testing.T) {
+	const now, hour, round = 1_800_000_000_000, 3_600_000, (hintMask + 1) << hintShift
+	k := New(Options{Databases: 1})
+	defer k.Close()
+	db, key := k.DB(0), []byte("key")
+	for _, sweep := range []string{"the first sweep", "a later sweep"} {
+		db.SetString(key, nil, now-3*round+hour)
+		found := false
+		db.SweepVolatile(now, 1, func(Entry) { found = true })
+		if !found {
+			t.Errorf("%s has missed the key", sweep)
+		}
+		db.Delete(key)
+	}
+}
