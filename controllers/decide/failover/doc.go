@@ -51,6 +51,7 @@
 // The files:
 //
 //	contact.go   what was heard of an instance; changes.go: which changes of an instance's status call for a reconcile
+//	succession.go  whether what was heard may be from a process before the primary's
 //	observe.go   the views of all instances and the verdicts of package liveness, as one decision sees them
 //	evidence.go  what the leader can prove about instances that are down
 //	lock.go      what the leader's lock says about the leases that other operators may have granted
