@@ -177,8 +177,7 @@ func (r *Record) mayAwaitReplicas(q Request) bool {
 	impairsReplica := func(f Fault) bool {
 		return slices.ContainsFunc(f.Impairs, func(name string) bool { return name != q.Instance })
 	}
-	waits := r.Episode.Kind.Quorum || r.Episode.Kind.MaxLoss > 0
-	return waits && r.anyFault(q.Ended-longestWait, q.Ended, impairsReplica)
+	return r.Episode.Kind.NeedsReplicas() && r.anyFault(q.Ended-longestWait, q.Ended, impairsReplica)
 }
 
 // mayAwaitNewPod reports whether a write may have run just as an update restarted the only replica of a pair, and has waited no longer
@@ -235,18 +234,19 @@ func (f Fault) excusesReader() bool { return !f.Planned && (f.Silences || len(f.
 
 // pausedUntilStale reports whether writes have paused for so long at a moment that no replica can show its data to be fresh. A
 // replica's last proof may be a second older than the last write.
-func (r *Record) pausedUntilStale(at time.Duration) bool {
-	return slices.ContainsFunc(r.gaps(), func(gap span) bool { return at >= gap.from+instance.StaleAfter-time.Second && at <= gap.until })
+func pausedUntilStale(gaps []span, at time.Duration) bool {
+	return slices.ContainsFunc(gaps, func(gap span) bool { return at >= gap.from+instance.StaleAfter-time.Second && at <= gap.until })
 }
 
 // readerError finds a reader that has failed while nothing but a planned move was going on.
 func (r *Record) readerError() *Violation {
+	gaps := r.gaps()
 	for _, q := range r.Requests {
 		if q.Client != Reader || q.Outcome == Answered {
 			continue
 		}
 		isStale := strings.HasPrefix(q.Error, "MASTERDOWN") // a replica that lags refuses reads before the Service has dropped it
-		if isStale && r.pausedUntilStale(q.Ended) {
+		if isStale && pausedUntilStale(gaps, q.Ended) {
 			continue // longOutage judges the pause
 		}
 		isCause := func(f Fault) bool {
